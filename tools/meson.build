@@ -17,7 +17,9 @@ lokt_sources = files(
   'commands/guess.c', 'commands/hosts.c', 'commands/lock.c', 'commands/lokt.c', 'commands/name.c', 'commands/prime.c', 'commands/renew.c',
   'commands/overdue.c', 'commands/private.c', 'commands/reason.c', 'commands/requeue.c', 'commands/since.c',
   'commands/status.c', 'commands/status_table.c', 'commands/unlock.c', 'commands/verify.c', 'commands/why.c',
+  'commands/why_prefix.c',
   'commands/declare/declare.c', 'commands/declare/file.c', 'commands/declare/list.c', 'commands/declare/losers.c',
+  'commands/declare/resize.c',
   'commands/doctor/daemon.c', 'commands/doctor/doctor.c', 'commands/doctor/etcd.c', 'commands/doctor/hidden.c',
   'commands/doctor/limits.c', 'commands/doctor/log.c', 'commands/doctor/machine.c', 'commands/doctor/mounted.c', 'commands/doctor/probe.c', 'commands/doctor/people.c',
   'commands/doctor/rights.c', 'commands/doctor/settings.c', 'commands/doctor/state.c',
@@ -43,7 +45,7 @@ lokt_sources = files(
   'commands/top/feed.c', 'commands/top/grid.c', 'commands/top/keys.c', 'commands/top/names.c', 'commands/top/news.c',
   'commands/top/page.c', 'commands/top/recent.c', 'commands/top/rows.c', 'commands/top/screen.c',
   'commands/top/snapshot.c', 'commands/top/source.c', 'commands/top/top.c', 'commands/top/trouble_pane.c',
-  'explain/advice.c', 'explain/clues.c', 'explain/cooldown.c', 'explain/event.c', 'explain/heirs.c', 'explain/leases.c', 'explain/lockfile.c', 'explain/near.c',
+  'explain/advice.c', 'explain/advice_print.c', 'explain/clues.c', 'explain/cooldown.c', 'explain/event.c', 'explain/heirs.c', 'explain/leases.c', 'explain/lockfile.c', 'explain/near.c',
   'explain/awaited.c', 'explain/declaration.c', 'explain/frozen.c', 'explain/obstacle.c', 'explain/party.c', 'explain/ranges.c', 'explain/spared.c',
   'explain/reasons.c', 'explain/refusal.c', 'explain/victims.c', 'explain/waiting.c',
 )

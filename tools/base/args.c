@@ -151,6 +151,13 @@ static void list_extend(const char **list, const char *text)
 	*list = joined = longer;
 }
 
+static void text_replace(const struct flag *flag, const char **value, const char *text)
+{
+	if (flag->single && *value && strcmp(*value, text) != 0)
+		say("--%s counts only once: '%s' replaces '%s'", flag->name, text, *value);
+	*value = text;
+}
+
 /* Puts `text` where the flag wants it. Returns false, having said why, if it does not fit. */
 static bool flag_set(const struct args *args, const struct flag *flag, const char *text)
 {
@@ -160,7 +167,7 @@ static bool flag_set(const struct args *args, const struct flag *flag, const cha
 
 	switch (flag->kind) {
 	case FLAG_ON: *(bool *)flag->value = true; break;
-	case FLAG_TEXT: *texts = text; break;
+	case FLAG_TEXT: text_replace(flag, texts, text); break;
 	case FLAG_LIST: list_extend(texts, text); break;
 	case FLAG_TEXTS:
 		while (count + 1 < flag->limit && texts[count])

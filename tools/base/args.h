@@ -33,8 +33,9 @@ struct flag {
 	/* Needed if the name begins as an older flag does: how many releases came before this flag. An abbreviation keeps
 	 * the meaning of the first release that knew it. */
 	unsigned release;
-	bool continued;     /* the next operands may be part of its value */
-	char letter;        /* -n beside --try; 0: none */
+	bool single;    /* a FLAG_TEXT that looks as if it could be repeated; that gets a warning */
+	bool continued; /* the next operands may be part of its value */
+	char letter;    /* -n beside --try; 0: none */
 	char second_letter; /* that the help does not list; 0: none */
 };
 

@@ -15,6 +15,7 @@
 #include "base/user.h"
 #include "core/base/run_label.h"
 
+#define KNOWN_USERS 64
 #define HASH_DIGITS 10
 #define HASH_LEN (1 + HASH_DIGITS) /* with its dash */
 
@@ -180,15 +181,35 @@ enum label_match label_match(const char *label, const char *owner)
 	return hashed_match(label, base, LABEL_ROOM - RUN_LEN);
 }
 
+/* Returns the uid of the user with this name, or -1. A log repeats few labels, and the user database may be slow. */
+static int64_t uid_named(const char *name)
+{
+	static struct {
+		char name[LABEL_ROOM];
+		int64_t uid;
+	} known[KNOWN_USERS];
+	const size_t at = text_hash(name) % KNOWN_USERS;
+
+	if (!*name)
+		return -1;
+	if (strcmp(known[at].name, name) != 0) {
+		const struct passwd *user = getpwnam(name);
+
+		snprintf(known[at].name, LABEL_ROOM, "%s", name);
+		known[at].uid = user ? (int64_t)user->pw_uid : -1;
+	}
+	return known[at].uid;
+}
+
 struct who label_who(const char *label, int64_t uid)
 {
 	char base[LABEL_ROOM], user[USER_TEXT];
 	struct who who;
 
 	snprintf(base, sizeof(base), "%.*s", (int)label_base_len(label), label);
-	const struct passwd *named = uid >= 0 ? getpwnam(base) : NULL;
+	const int64_t named = uid >= 0 ? uid_named(base) : -1;
 
-	if (named && named->pw_uid != uid) {
+	if (named >= 0 && named != uid) {
 		user_spell(user, uid);
 		snprintf(who.text, sizeof(who.text), "%s [label %.64s]", user, label);
 	} else {

@@ -40,6 +40,14 @@ bool policy_reaches(const struct policy *policy, const char *pattern, bool spare
 		have_one_team(policy_declared(policy, pattern), policy_declared(policy, name));
 }
 
+bool policy_touches(const struct policy *policy, const cJSON *freeze, const char *pattern)
+{
+	const char *name = json_text(freeze, "name");
+
+	return freeze_covers(pattern, name) ||
+		policy_reaches(policy, name, json_true(freeze, "spares"), pattern);
+}
+
 const cJSON *policy_freeze_next(const struct policy *policy, const char *name, const cJSON *freeze)
 {
 	while ((freeze = freezes_next(policy->status, freeze)))

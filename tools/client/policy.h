@@ -22,6 +22,9 @@ const cJSON *policy_declared(const struct policy *policy, const char *name);
 bool policy_reaches(
 	const struct policy *policy, const char *pattern, bool spares, const char *name);
 
+/* Returns true if a freeze of the status applies to a name, or to any name with a prefix. */
+bool policy_touches(const struct policy *policy, const cJSON *freeze, const char *pattern);
+
 /* Returns the next freeze after `freeze` that applies to a name, or the first one for NULL. Returns NULL at the end. */
 const cJSON *policy_freeze_next(const struct policy *policy, const char *name, const cJSON *freeze);
 

@@ -139,6 +139,22 @@ bool guard_has_argument(int64_t pid, const char *word)
 	return false;
 }
 
+/* The flag may be abbreviated, down to --on. */
+bool guard_only_warns(int64_t pid)
+{
+	char line[4096];
+	const size_t len = proc_read(pid, "cmdline", line, sizeof(line));
+	bool warns = false;
+
+	for (size_t at = 0; at < len && strcmp(line + at, "--") != 0; at += strlen(line + at) + 1) {
+		const size_t flag = strcspn(line + at, "="), value = at + flag + 1;
+
+		if (flag >= strlen("--on") && strncmp(line + at, "--on-lost", flag) == 0)
+			warns = value < len && strcmp(line + value, "warn") == 0;
+	}
+	return warns;
+}
+
 /* The job can run before the witness has its name. Its command line is the warden's before its exec, and empty during it. */
 bool process_is_witness(int64_t pid)
 {

@@ -41,6 +41,9 @@ int process_has_lock(int64_t pid, const char *name);
  * a group, or the value of a flag. */
 bool guard_has_argument(int64_t pid, const char *word);
 
+/* Returns true if the last --on-lost on the command line of a guard or its warden is `warn`. */
+bool guard_only_warns(int64_t pid);
+
 /* Returns true if the process is guard's witness, which is no part of the job. */
 bool process_is_witness(int64_t pid);
 

@@ -50,7 +50,7 @@ struct request;
 	{                                                                                          \
 		FLAG("ignore-freeze", FLAG_TEXT, &(request)->ignore, "LABEL",                      \
 			"pass the freezes with this label"),                                       \
-			.release = 5                                                               \
+			.release = 5, .single = true                                               \
 	}
 
 /* Returns CODE_OK, or CODE_USAGE after a message if the flags of a request make no sense together. The request must

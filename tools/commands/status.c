@@ -83,7 +83,7 @@ static void person_row(struct table *table, const char *role, const struct party
 
 	table_row(table);
 	table_cell(table, PERSON_ROLE, role, DIM);
-	table_cell(table, PERSON_OWNER, person->owner, waits ? NULL : BOLD);
+	table_cell(table, PERSON_OWNER, who_cell(person), waits ? NULL : BOLD);
 	table_cell(table, PERSON_PROCESS, process, *process == '-' ? DIM : NULL);
 	table_cell(table, PERSON_AGE,
 		str("for %s", duration_text(waits ? person->waited_ms : person->age_ms)), NULL);

@@ -121,7 +121,7 @@ static void holder_cells(struct table *table, const cJSON *item, const char *nam
 	const char *style = item ? NULL : DIM, *process = status_process_text(&holder, "");
 	char place[PLACE_TEXT], command[PROCESS_COMMAND];
 
-	table_cell(table, LOCK_OWNER, item ? holder.owner : "-", style);
+	table_cell(table, LOCK_OWNER, item ? who_cell(&holder) : "-", style);
 	if (cluster)
 		table_cell(table, LOCK_HOST, *holder.host ? holder.host : "-", style);
 	table_cell(table, LOCK_PID, process, *process == '-' ? DIM : NULL);

@@ -7,9 +7,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 #include <sys/stat.h>
 
+#include "client/freeze.h"
+#include "core/base/err.h"
 #include "explain/advice.h"
 #include "base/args.h"
 #include "client/cluster.h"
@@ -26,43 +27,7 @@
 #include "client/remount.h"
 #include "jobs/print.h"
 #include "jobs/trouble.h"
-
-#define ALIGNED_MAX 100 /* a longer command does not widen the other lines */
-
-/* Returns the width of the commands, beside which their effects stand. It is 0 if the terminal is too narrow for that. */
-static int commands_width(const struct advice *advice)
-{
-	const size_t room = output_width();
-	size_t width = 0, does = 0;
-
-	for (size_t i = 0; i < advice->count; i++) {
-		if (strlen(advice->lines[i].command) <= ALIGNED_MAX || room > 0)
-			width = MAX(width, strlen(advice->lines[i].command));
-		does = MAX(does, strlen(advice->lines[i].does));
-	}
-	return room > 0 && 2 + width + 2 + does > room ? 0 : (int)width;
-}
-
-/* A command is never folded, so that it can be copied. */
-static void advice_print(const struct advice *advice)
-{
-	const int width = commands_width(advice);
-
-	puts("What you can do:");
-	for (size_t i = 0; i < advice->count; i++) {
-		if (width > 0 || output_width() == 0) {
-			printf("  %-*s  %s\n", width, advice->lines[i].command,
-				advice->lines[i].does);
-		} else {
-			printf("  %s\n", advice->lines[i].command);
-			prose("      %s\n", advice->lines[i].does);
-		}
-	}
-	if (advice->warning)
-		prose("  %s\n", advice->warning);
-	if (advice->ask)
-		prose("  %s\n", advice->ask);
-}
+#include "why_prefix.h"
 
 /* The mount's status with what else is known: "denials", "ended", "trouble" and "advice". */
 static void json_print(
@@ -70,7 +35,6 @@ static void json_print(
 {
 	cJSON *all = reasons->status;
 	cJSON *denials = cJSON_AddArrayToObject(all, "denials");
-	char *text;
 
 	for (int i = 0; i < DENIALS; i++)
 		if (reasons->denials[i])
@@ -80,14 +44,7 @@ static void json_print(
 	else
 		cJSON_AddNullToObject(all, "ended");
 	job_rows_add_json(all, "trouble", &trouble->rows);
-
-	cJSON *commands = cJSON_AddArrayToObject(all, "advice");
-
-	for (size_t i = 0; i < advice->count; i++)
-		cJSON_AddItemToArray(commands, cJSON_CreateString(advice->lines[i].command));
-	text = cJSON_PrintUnformatted(all);
-	puts(text ? text : "{}");
-	cJSON_free(text);
+	advice_print_json(advice, all);
 }
 
 /* Prints why the last request of this process, or of the shell that started it, was refused: the mount's file `why`
@@ -144,6 +101,23 @@ static void text_print(const struct target *target, const struct reasons *reason
 	advice_print(advice);
 }
 
+/* The group that goes first may wait for this lock although it is free. */
+static void group_advise(
+	struct advice *advice, const struct reasons *reasons, const struct mount *mount)
+{
+	json_each(item, lock_of(reasons->status).next, "names") {
+		const char *name = cJSON_GetStringValue(item);
+		cJSON *status = name && !name_equals(name, reasons->name)
+			? mount_status(mount, name)
+			: NULL;
+
+		if (status && !json_is(status, "state", "free"))
+			advice_add(advice, "shows why the first waiter cannot start", "lokt why %s",
+				name);
+		cJSON_Delete(status);
+	}
+}
+
 static int target_explain(const struct target *target, bool json)
 {
 	struct trouble trouble = {0};
@@ -165,6 +139,7 @@ static int target_explain(const struct target *target, bool json)
 		if (*reasons.awaited)
 			advice_add(
 				&advice, "shows why its job waits", "lokt why %s", reasons.awaited);
+		group_advise(&advice, &reasons, &target->mount);
 		trouble_advise(&trouble, &advice, &reasons, &target->mount);
 	}
 	is_free = json_is(reasons.status, "state", "free") && !lockfile_blocks(&reasons.lockfile) &&
@@ -178,6 +153,12 @@ static int target_explain(const struct target *target, bool json)
 	return output_end(is_free ? CODE_OK : CODE_HELD);
 }
 
+static bool operand_accept(const char *word)
+{
+	return (freeze_is_prefix(word) && pattern_check(word, strlen(word)) == OK) ||
+		strcmp(word, FREEZE_ALL) == 0 || name_accept(word);
+}
+
 int why_main(int argc, char **argv)
 {
 	const char *where = NULL;
@@ -187,7 +168,7 @@ int why_main(int argc, char **argv)
 		FLAG_MOUNT(&where),
 	};
 	struct args args = {.command = "why",
-		.synopsis = "[NAME|PATH] [--json]",
+		.synopsis = "[NAME|'PREFIX*'|PATH] [--json]",
 		.about =
 			"Explains why NAME is not available: holders, waiters, freezes, the last\n"
 			"denials, and what you can do. Exits with 0 if it is free, with 2 if it "
@@ -203,11 +184,15 @@ int why_main(int argc, char **argv)
 		return code;
 	if (args.noperands == 0 && !json)
 		return refusal_print(where);
-	code = target_settle(&target, &args, name_accept, where);
+	code = target_settle(&target, &args, operand_accept, where);
 	if (code != CODE_OK)
 		return code;
 	if (cluster_confirm(&target.mount, target.name) == CURRENT_UNKNOWN)
 		return CODE_ERROR;
+	if (freeze_is_wide(target.name)) {
+		vacancies_await(&target.mount, NULL);
+		return prefix_explain(&target.mount, target.name, json);
+	}
 	vacancies_await(&target.mount, target.name);
 	return target_explain(&target, json);
 }

@@ -172,7 +172,7 @@ void advice_add_thaw(struct advice *advice, const struct reasons *reasons, const
 
 	freezes_each(freeze, reasons->status) {
 		const bool own = caller_is_user(&reasons->caller, freeze);
-		const bool path = spelling_is_path(json_text(freeze, "name"));
+		const bool path = word && spelling_is_path(json_text(freeze, "name"));
 		const char *does = "lifts your freeze";
 
 		if (!own) {

@@ -4,6 +4,8 @@
 
 #include <stddef.h>
 
+#include <cjson/cJSON.h>
+
 struct reasons;
 
 #define ADVICE_MAX 32 /* each freeze has a line */
@@ -25,11 +27,18 @@ void advice_find(struct advice *advice, const struct reasons *reasons);
 /* Does the same for the file at the absolute `path`. It suggests removing a file only if that is stale. */
 void advice_find_file(struct advice *advice, const struct reasons *reasons, const char *path);
 
-/* Adds the commands that lift the freezes of a status, as far as the caller may. `word` stands for a freeze on a path. */
+/* Adds the commands that lift the freezes of a status, as far as the caller may. `word` stands for a freeze on a path,
+ * unless it is NULL. */
 void advice_add_thaw(struct advice *advice, const struct reasons *reasons, const char *word);
 
 /* Adds a line: `does`, which must last as long, the command from the format. Without room the line is left out. */
 void advice_add(struct advice *advice, const char *does, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
+
+/* Prints the lines under the heading "What you can do". */
+void advice_print(const struct advice *advice);
+
+/* Adds the commands to an object as its member "advice", and prints that. */
+void advice_print_json(const struct advice *advice, cJSON *object);
 
 #endif

@@ -145,7 +145,7 @@ static void actor_add(char *out, const cJSON *event)
 	if (*json_text(event, "label"))
 		out_add(out, "label %.64s", json_text(event, "label"));
 	if (*party.owner)
-		out_add(out, "%.128s", party.owner);
+		out_add(out, "%s", who_cell(&party));
 	if (!*party.host || party.pid > 0) {
 		number_add(out, event, "pid", "pid");
 		host_append(out, EVENT_TEXT, event);

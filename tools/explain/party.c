@@ -17,6 +17,11 @@ const char *who_text(const struct party *party)
 	return str("%s", label_who(party->owner, party->uid).text);
 }
 
+const char *who_cell(const struct party *party)
+{
+	return output_width() > 0 ? who_text(party) : party->owner;
+}
+
 const char *host_text(const struct party *party)
 {
 	return str_opt(" on ", party->host);

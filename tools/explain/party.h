@@ -7,6 +7,9 @@
 /* Returns the label, or "ada [label root]" if that is another user's name. */
 const char *who_text(const struct party *party);
 
+/* Returns who_text() for a table or an event on a terminal. In a pipe it returns the label, which scripts read. */
+const char *who_cell(const struct party *party);
+
 /* Returns " on web1" in a cluster. */
 const char *host_text(const struct party *party);
 

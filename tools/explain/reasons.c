@@ -227,13 +227,24 @@ static void holder_print(const cJSON *item)
 		str_opt("; ", notes));
 }
 
-static void waiter_print(const cJSON *item)
+/* Returns the names of a group other than `name`. */
+static const char *others_text(const cJSON *item, const char *name)
+{
+	const char *text = "";
+
+	json_each(other, item, "names")
+		if (cJSON_IsString(other) && strcmp(other->valuestring, name) != 0)
+			text = str_join(" and ", text, other->valuestring);
+	return text;
+}
+
+static void waiter_print(const cJSON *item, const char *name)
 {
 	const struct party waiter = party_of(item);
 
 	prose("  queue   %" PRId64 ". %s for %s\n", waiter.position, party_text(item),
 		str_join(", ", duration_text(waiter.waited_ms), str_if(waiter.shared, "shared"),
-			terms_text(&waiter)));
+			terms_text(&waiter), str_opt("also needs ", others_text(item, name))));
 }
 
 static void cooldown_print(const cJSON *cooldown)
@@ -243,18 +254,21 @@ static void cooldown_print(const cJSON *cooldown)
 		cooldown_allows_retry(cooldown) ? ", except a retry" : "");
 }
 
-static void list_print(const cJSON *status, const char *key, void (*print)(const cJSON *item))
+static void list_print(const struct lock_view *lock, const char *key)
 {
-	const cJSON *list = cJSON_GetObjectItemCaseSensitive(status, key);
+	const int count = json_count(lock->json, key);
 	int shown = 0;
 
-	json_each_in(item, list) {
+	json_each(item, lock->json, key) {
 		if (shown++ == SHOWN)
 			break;
-		print(item);
+		if (party_of(item).position > 0)
+			waiter_print(item, lock->name);
+		else
+			holder_print(item);
 	}
-	if (cJSON_GetArraySize(list) > SHOWN)
-		prose("          and %d more\n", cJSON_GetArraySize(list) - SHOWN);
+	if (count > SHOWN)
+		prose("          and %d more\n", count - SHOWN);
 }
 
 static const char *age_text(const cJSON *event)
@@ -349,8 +363,8 @@ void reasons_print(const struct reasons *reasons)
 	if (lock.cooldown)
 		cooldown_print(lock.cooldown);
 	declaration_print(lock.json, "  ");
-	list_print(lock.json, "holders", holder_print);
-	list_print(lock.json, "waiters", waiter_print);
+	list_print(&lock, "holders");
+	list_print(&lock, "waiters");
 	lost_print(lock.json, "  lost    ");
 	lockfile_print(&reasons->lockfile, lock.json);
 	removed_print(lock.json, "  beware  ");

@@ -86,11 +86,6 @@ static void branch_add(struct family *victims, pid_t child, const struct descrip
 	free(branch.all);
 }
 
-static bool only_warns(int64_t warden)
-{
-	return guard_has_argument(warden, "warn");
-}
-
 /* Adds a warden's job. A warden that has closed its descriptor spares the processes that have done so too. With `descriptor`
  * NULL all of the job counts. */
 static void job_add(struct family *victims, int64_t warden, const struct descriptor *descriptor)
@@ -143,7 +138,7 @@ static bool lease_jobs_add(
 			family_add(warden ? &wardens : &descriptor.renewers, process.pid);
 	}
 	for (size_t i = 0; i < wardens.count; i++) {
-		struct family *job = only_warns(wardens.all[i]) ? warned : victims;
+		struct family *job = guard_only_warns(wardens.all[i]) ? warned : victims;
 
 		if (job && !is_within(process_parent(wardens.all[i]), &wardens))
 			job_add(job, wardens.all[i], &descriptor);
@@ -175,7 +170,7 @@ static void holder_job_add(struct family *victims, const cJSON *holder, const ch
 		warden = warden_above(json_int(holder, "kept_by", 0), name);
 	json_each_in(keeper, keepers)
 		warden = warden ? warden : warden_above(keeper->valueint, name);
-	if (warden && !only_warns(warden))
+	if (warden && !guard_only_warns(warden))
 		job_add(victims, warden, holder_has_grace(holder) ? NULL : &descriptor);
 }
 

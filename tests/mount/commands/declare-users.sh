@@ -54,12 +54,16 @@ done
 code_as "$bob:$bob:61101" 4 declare 'prod-*' --description mine
 same "the file" "666 $ada 61101 ours" "$(stat -c '%a %u %g' "$M/declared/prod-*") $(<"$M/declared/prod-*")"
 
-# ---- a team's freeze spares the names of other declarations, and both commands say so ----
+# ---- a team's freeze spares the names of other teams, and both commands say so ----
 code 0 declare 'shop-*' --group $web
-code 0 declare shop-web --group $web --overdue-after 26h
+code 0 declare shop-web --user "$ada" --overdue-after 26h
+code 0 declare shop-db --group $web --overdue-after 26h
 code_as "$bob:$bob:$web" 0 freeze 'shop-*' 1h --label holidays
 told "does not reach shop-web"
-code 0 declare shop-api --group $web
+refute "the team's own name is spared" grep shop-db said
+code 0 jobs 'shop-*' --json
+same "the frozen rows" shop-db "$(jq -r '.jobs[] | select(.frozen).name' said)"
+code 0 declare shop-api --user "$ada"
 told "does not reach shop-api"
 refute "an earlier declaration is named" grep shop-web said
 code 0 freeze 'shop-*' 1h

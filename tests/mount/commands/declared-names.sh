@@ -110,6 +110,7 @@ same "one row has the runs of all users" "weekly failed (1) .x N ago failed N ag
 code 3 last weekly --user "$ada"
 code_as "$bob" 0 guard gpu --overdue-after 1h -- true
 code_as "$carol" 1 guard gpu --overdue-after 1ms --slots 8 -- true
-same "the worst watch, and its cause" "gpu ($carol) overdue N never skipped N ago: wrong --slots" "$(rows gpu)"
+same "each watch has its row" "gpu ($carol) overdue N never skipped N ago: wrong --slots
+gpu ($bob) ok . N ago watched" "$(rows gpu)"
 code 0 stats --json late
 told '"declared":1,"slots":0'

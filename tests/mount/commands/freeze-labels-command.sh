@@ -61,6 +61,12 @@ code 64 freeze 'a*b'
 code 64 freeze x --label a,b
 code 64 guard x --ignore-freeze a,try -- true
 
+# ---- a request passes the freezes of only one label ----
+code 0 freeze twice 1h --label b
+code 0 guard twice --ignore-freeze a --ignore-freeze b -- true
+told "--ignore-freeze counts only once: 'b' replaces 'a'"
+code 0 unfreeze twice --label b
+
 # ---- other users ----
 is_root || exit 0
 others_ready

@@ -39,15 +39,22 @@ guard warned --on-lost warn -- ./work warned
 code 0 unlock warned --force
 refute "a job that continues is named" grep kills "$T/said"
 
-# ---- --force --owner ----
+# ---- --force --owner and --token ----
 
-for job in 0 1 2; do
-	"$LOKT" guard pool --slots 3 --owner job$job -- ./work job$job 2>job$job.err &
+for job in 0 1 2 3; do
+	"$LOKT" guard pool --slots 4 --owner job$job -- ./work job$job 2>job$job.err &
 	guards[job$job]=$!
 	works job$job
 done
 code 2 why pool
-told "lokt unlock pool --force --owner job0 "
+told "lokt unlock pool --force --token $(status pool .holder.token) "
+token=$(status pool '.holders[3].token')
+code 64 unlock pool --token "$token"
+code 3 unlock pool --force --token "$token" --owner job0
+code 0 unlock pool --force --token "$token"
+returns job3 137
+code 3 unlock pool --force --token "$token"
+told "no hold on pool has the token $token: it is held by job0"
 code 3 unlock pool --force --owner job9
 code 0 unlock pool --force --owner job1
 returns job1 137

@@ -96,6 +96,13 @@ ends shut
 says warned "continues without it"
 finish warned
 
+# Only the value of --on-lost counts, not a lock of that name.
+code 0 lock warn 1h
+guard warn --under-lease -- ./work warn
+code 0 unlock warn
+told "kills the job that ran under the lease: pid $(<warn.pid) ("
+ends warn
+
 # A later lease of the same label is another one. The renewer sees only that one.
 code 0 lock again 1h
 guard again --under-lease -- ./work again

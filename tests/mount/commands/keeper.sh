@@ -28,7 +28,7 @@ leave 'x@ttl=1h'
 says "^x is held by $me \\(pid $heir, .*, inherited from pid $opener, which has ended\\)\$" why x
 says "^  held    by $me \\(pid $heir: sleep 1000\\) since " why x
 says "^  kill $heir +ends the process that keeps it: sleep 1000\$" why x
-same "the softer way comes first" "kill $heir|lokt unlock x --force" \
+same "the softer way comes first" "kill $heir|lokt unlock x --force --token $(status x .holder.token)" \
 	"$("$LOKT" why --json x | jq -r '[.advice[] | select(test("kill|force"))] | join("|")')"
 same "as JSON" "$heir sleep 1000" "$("$LOKT" why --json x | jq -r '.holder | "\(.keepers[0]) \(.command)"')"
 says "^x +held +$me +$heir " status

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # A label that is another user's name does not hide the real user.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/terminal.sh" || exit 1
 
 lokt_start
 export LOKT_MOUNT=$M
@@ -16,6 +17,16 @@ code 2 why x
 told "held    by $who "
 told "denied  $who "
 told "last run by $who "
+
+# A terminal shows the user, and a pipe keeps the label alone.
+for report in status "status x" "audit x" top; do
+	# shellcheck disable=SC2086 # words
+	shows 160x24 env "LOKT_MOUNT=$M" "$LOKT" $report
+	sees "(held|lease|holder|acquire +x) +$me \[label $other\]"
+	# shellcheck disable=SC2086
+	code 0 $report
+	refute "the user in the table of $report" grep -F '[' <(grep -v cooldown "$T/said")
+done
 code 0 unlock x --owner $other --exit 0
 code 0 why x
 told "before  $who "

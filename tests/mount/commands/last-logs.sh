@@ -196,6 +196,15 @@ answers 2 overdue --within 1h
 code 0 last x
 told "exit 0; last success 8.4d ago"
 
+# The log has the end of a broken run but not its grant, so only the record knows that it was a job.
+records "$(record 1 sf 28T10 28T19 '"result":"failed","event":"force-break"')"
+line 19 force-break "$x"',"token":71,"uid":1'
+answers 2 failed
+answers 2 failed --owner ada
+answers 2 overdue --within 1h
+line 19 force-break "$x"',"token":72,"uid":1'
+answers 3 untold
+
 # A gap of the log takes nothing from the records, but a restore does. Nor do they have each run without an outcome.
 records "$(record 1 s 28T10 28T10 "$good")"
 seq=60

@@ -54,7 +54,7 @@ sees ' held$'
 
 # ---- sentences are folded, but no command is ----
 fits 60 2 "$LOKT" why backup
-sees '^  lokt unlock backup --force$'
+sees '^  lokt unlock backup --force --token [0-9]+$'
 sees '^          [^ ]'
 fits 60 0 "$LOKT" why billing
 fits 40 2 "$LOKT" why site

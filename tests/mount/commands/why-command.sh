@@ -33,12 +33,12 @@ told "^  held    by job-1 \(pid $holder: lokt-try\) since 2.*Z until 2.*Z\$"
 told "^  queue   1\. bob \(pid $waiter\) for "
 told '^  denied  eve \(pid [0-9]+\) .* ago: already held$'
 told '^  lokt guard x -- COMMAND +waits'
-told '^  lokt unlock x --force +for an admin: force-releases'
+told '^  lokt unlock x --force --token [0-9]+ +for an admin: force-releases'
 told '^  ask job-1 to release it$'
 code 2 why x --json
 same "as JSON" "job-1 lokt-try bob eve" \
 	"$(jq -r '"\(.holder.owner) \(.holders[0].command) \(.waiters[0].owner) \(.denials[0].owner)"' "$T/said")"
-check "with what to do" jq -e '.advice | index("lokt unlock x --force")' "$T/said"
+check "with what to do" jq -e '.advice | any(startswith("lokt unlock x --force --token "))' "$T/said"
 die KILL "$waiter"
 die KILL "$holder"
 wait_until 5 happened '.event == "auto-prune"' || fail "nobody noticed"

@@ -223,6 +223,8 @@ static int declare_run(
 	const int code = wish->pattern ? wish_fulfil(wish, mount, dir, before) : CODE_OK;
 	cJSON *after = code == CODE_OK ? jobs_read(mount) : NULL;
 
+	if (code == CODE_HELD)
+		resize_say(mount, wish->pattern, wish->slots);
 	if (!after)
 		return code == CODE_OK ? CODE_ERROR : code;
 	if (wish->remove)

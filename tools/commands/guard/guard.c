@@ -163,8 +163,8 @@ static void grant_undo(struct duty *duty)
 		duty->request->every_ms ? cooldown_clear(duty->mount, name, duty->hold.token) : 0;
 
 	if (err && err != ESTALE)
-		say("%s: cannot end the cooldown: %s; run %s unlock --force %s",
-			duty->request->names, strerror(err), advice_lokt(), name);
+		say("%s: cannot end the cooldown: %s; run %s unlock --force %s --token %" PRIu64,
+			duty->request->names, strerror(err), advice_lokt(), name, duty->hold.token);
 }
 
 int guard_main(int argc, char **argv)

@@ -6,14 +6,18 @@
 #include <string.h>
 
 #include "base/args.h"
+#include "base/json.h"
 #include "base/moment.h"
 #include "base/output.h"
+#include "base/prose.h"
 #include "base/user.h"
 #include "change.h"
+#include "client/freeze.h"
 #include "client/name.h"
 #include "client/records.h"
 #include "commands/since.h"
 #include "core/base/spec.h"
+#include "explain/frozen.h"
 #include "explain/near.h"
 #include "page/page.h"
 #include "print.h"
@@ -191,7 +195,21 @@ static bool row_is_asked(const struct question *question, const struct job_row *
 	return asked && (row->trouble || !question->trouble);
 }
 
-/* Keeps the rows that are to be shown. Returns how many more --all would show. */
+/* A prefix is no job, so its freeze has no row. It is no trouble either. */
+static void freezes_select(const struct question *question, struct job_rows *rows)
+{
+	rows->freezes = cJSON_CreateArray();
+	freezes_each(freeze, question->trouble ? NULL : rows->policy.status) {
+		bool asked = question->count == 0;
+
+		for (int i = 0; !asked && i < question->count; i++)
+			asked = policy_touches(&rows->policy, freeze, question->patterns[i]);
+		if (asked && freeze_of(freeze).wide)
+			cJSON_AddItemToArray(rows->freezes, cJSON_Duplicate(freeze, true));
+	}
+}
+
+/* Keeps the rows and freezes that are to be shown. Returns how many more rows --all would show. */
 static size_t rows_select(const struct question *question, struct job_rows *rows)
 {
 	const bool all = question->all || question->count > 0;
@@ -207,6 +225,7 @@ static size_t rows_select(const struct question *question, struct job_rows *rows
 			more++;
 	}
 	rows->count = kept;
+	freezes_select(question, rows);
 	return more;
 }
 
@@ -216,6 +235,8 @@ static bool board_print(const struct question *question, const struct job_rows *
 		return false;
 	if (rows->count == 0 && question->count == 0 && !question->trouble)
 		puts("no job is watched or in use, or ran in the last day");
+	json_each_in(freeze, rows->freezes)
+		prose("%s\n", freeze_sentence(freeze));
 	if (more > 0)
 		printf("%zu more: %s jobs --all\n", more, advice_lokt());
 	return true;

@@ -159,7 +159,8 @@ bool job_rows_print_json(const struct job_rows *rows, const struct sample *sampl
 	bool whole = member_copy(all, sample->records, "now") &&
 		cJSON_AddBoolToObject(all, "current", sample->current) &&
 		cJSON_AddNumberToObject(all, "more", (double)more) &&
-		job_rows_add_json(all, "jobs", rows);
+		job_rows_add_json(all, "jobs", rows) &&
+		cJSON_AddItemReferenceToObject(all, "freezes", rows->freezes);
 	char *text = whole ? cJSON_PrintUnformatted(all) : NULL;
 
 	whole = text != NULL;

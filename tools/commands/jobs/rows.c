@@ -81,22 +81,18 @@ static int row_rank(const struct job_row *row)
 	return row->health == HEALTH_FAILED || row->acked ? 2 : 3;
 }
 
-/* Adds the rows of the name of `first`. Its records follow each other. A declared name gets only the row of its worst watch.
- * Returns the first record of the next name. */
+/* Adds the rows of the name of `first`. Its records follow each other. Returns the first record of the next name. */
 static const cJSON *name_add(struct job_rows *rows, const cJSON *first)
 {
 	const char *name = json_text(first, "name");
-	const bool single = policy_declared(&rows->policy, name);
 	const size_t before = rows->count;
 	const cJSON *end = first;
 
 	do {
 		const struct job_row row = row_of(name, end);
 
-		if (row.watch && (!single || rows->count == before))
+		if (row.watch)
 			rows->all[rows->count++] = row;
-		else if (row.watch && row_rank(&row) < row_rank(&rows->all[before]))
-			rows->all[before] = row;
 		end = end->next;
 	} while (json_is(end, "name", name));
 	if (rows->count == before)
@@ -192,6 +188,7 @@ bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *sta
 void job_rows_finish(struct job_rows *rows)
 {
 	free(rows->all);
+	cJSON_Delete(rows->freezes);
 	*rows = (struct job_rows){0};
 }
 

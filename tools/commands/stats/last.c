@@ -13,6 +13,7 @@
 #include "client/name.h"
 #include "client/records.h"
 #include "commands/since.h"
+#include "core/base/outcome.h"
 #include "explain/near.h"
 #include "explain/refusal.h"
 #include "report.h"
@@ -108,6 +109,24 @@ static void unknown_say(struct question *question)
 				question->names[i].name);
 }
 
+/* Returns jobs.json. An older daemon has none, and the log's verdict then stays. */
+static const cJSON *records_get(struct question *question)
+{
+	if (!question->records)
+		question->records = records_read(&question->query.target.mount, NULL);
+	return question->records;
+}
+
+/* If the log has lost a run's grant, its end does not show whether it was a job, nor how its command ended. */
+static void run_add(struct question *question, struct standing *standing, const struct run *run)
+{
+	struct run known = *run;
+
+	if (run->lingered && run->outcome == OUTCOME_NONE && !run->lost)
+		recall_outcome(&known, records_get(question), standing->name);
+	standing_add(standing, &known, &question->query.coverage);
+}
+
 static void run_see(const char *name, const struct run *run, void *data)
 {
 	struct question *question = data;
@@ -117,7 +136,7 @@ static void run_see(const char *name, const struct run *run, void *data)
 	name_note(question, standing, name);
 	if (standing && (!question->user || run->uid == question->uid) &&
 		(!owner || label_match(owner, run->owner) != MATCH_NONE))
-		standing_add(standing, run, &question->query.coverage);
+		run_add(question, standing, run);
 }
 
 /* Reads the runs. Returns false after a message if the newest may be missing. */
@@ -134,6 +153,8 @@ static bool runs_read(struct question *question)
 	question->currency = cluster_confirm(mount, question->names->name);
 	const int err = stats_query_run(query);
 
+	cJSON_Delete(question->records); /* they may be older than the end of the log */
+	question->records = NULL;
 	tally_finish(&query->tally);
 	if (err)
 		refusal_say(mount, DEED_READ, "audit", err, 0);
@@ -143,14 +164,6 @@ static bool runs_read(struct question *question)
 		unknown_say(question);
 	known_finish(&question->known);
 	return current;
-}
-
-/* Returns jobs.json. An older daemon has none, and the log's verdict then stays. */
-static const cJSON *records_get(struct question *question)
-{
-	if (!question->records)
-		question->records = records_read(&question->query.target.mount, NULL);
-	return question->records;
 }
 
 static void records_ask(struct question *question, struct standing *standing)

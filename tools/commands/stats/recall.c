@@ -101,3 +101,16 @@ void recall_make(
 		recall->whole_ms = MAX(recall->whole_ms, record_time_ms(records, "now") - KEPT_MS);
 	recall->whole_ms = MIN(recall->whole_ms, declared_ms);
 }
+
+void recall_outcome(struct run *run, const cJSON *records, const char *name)
+{
+	json_each(record, records, "jobs") {
+		const cJSON *last = json_object(record, "last");
+
+		if (!json_is(record, "name", name) ||
+			json_int(last, "token", -1) != (int64_t)run->token)
+			continue;
+		run->outcome = outcome_of(last);
+		run->lost = run->outcome == OUTCOME_NONE && json_is(last, "result", "failed");
+	}
+}

@@ -20,4 +20,7 @@ struct recall {
 void recall_make(
 	struct recall *recall, const cJSON *records, const char *name, int64_t uid, bool cluster);
 
+/* Gives a run the outcome that a record of `name` has for its token, if there is one. */
+void recall_outcome(struct run *run, const cJSON *records, const char *name);
+
 #endif

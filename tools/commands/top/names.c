@@ -62,7 +62,7 @@ static void pid_put(char *cell, const struct party *person)
 /* "ada", or "ada@web1" on a cluster. */
 static void owner_put(char *cell, const struct party *person)
 {
-	cell_put(cell, person->json ? str_join("@", person->owner, person->host) : "-");
+	cell_put(cell, person->json ? str_join("@", who_cell(person), person->host) : "-");
 }
 
 /* Returns the time that the hold has left, or else that until the next run of a cooldown. A terminal may have no room for

@@ -11,17 +11,20 @@
 #include "base/json.h"
 #include "base/moment.h"
 #include "base/output.h"
+#include "base/str.h"
 #include "cards.h"
 #include "chart.h"
 #include "client/declared.h"
 #include "client/mount.h"
 #include "client/records.h"
 #include "client/timed_call.h"
+#include "explain/frozen.h"
 
 #define DAY_MS (24LL * 3600 * 1000)
 #define PAGE_BYTES 1900000 /* a page that would be larger loses detail */
 #define PATIENCE_MS 120000 /* for the log and the descriptions */
 #define LINE_TEXT 256
+#define FREEZES_LISTED 8
 
 /* One way to print a page. */
 struct edition {
@@ -118,6 +121,19 @@ static void hosts_put(struct markup *markup, const cJSON *cluster)
 	markup_put(markup, "hosts-end", NULL);
 }
 
+static void freezes_put(struct markup *markup, const cJSON *freezes)
+{
+	const int more = cJSON_GetArraySize(freezes) - FREEZES_LISTED;
+	int count = 0;
+
+	json_each_in(freeze, freezes)
+		if (count++ < FREEZES_LISTED)
+			MARKUP(markup, "wide-freeze", {"text", freeze_sentence(freeze)});
+	if (more > 0)
+		MARKUP(markup, "wide-freeze",
+			{"text", str("and %d more; lokt jobs lists them", more)});
+}
+
 static void edition_put(struct markup *markup, const struct edition *edition)
 {
 	const struct page *page = edition->page;
@@ -132,6 +148,7 @@ static void edition_put(struct markup *markup, const struct edition *edition)
 		MARKUP(markup, "notice", {"text", sample->said});
 	if (edition->failure)
 		MARKUP(markup, "notice", {"text", edition->failure});
+	freezes_put(markup, page->rows->freezes);
 	cards_put(&cards, "trouble", 0, counts.trouble);
 	if (json_object(sample->status, "cluster"))
 		hosts_put(markup, json_object(sample->status, "cluster"));

@@ -1,0 +1,27 @@
+#!/usr/bin/env bash
+# A pool in use keeps its size, and the refusal gives steps that change it.
+# shellcheck disable=SC2154 # hold and queue set their variables
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+
+lokt_start
+export LOKT_MOUNT=$M PATH=${LOKT%/*}:$PATH
+
+code 0 declare gpu --everyone --slots 2
+hold holder gpu@slots=2,take=2
+queue waiter gpu@slots=2
+queue patient gpu@slots=2,wait
+code 2 declare gpu --slots 4
+empty=$(sed -n 's/.*to empty gpu, run: //p' said) thaw=$(sed -n 's/.*and run: //p' said)
+sh -c "$empty" >/dev/null 2>&1 &
+steps=$!
+refused "$waiter" EBUSY
+let_go "$holder"
+check "the pool has no holder" wait $steps
+
+# A waiter that outlasts the freeze is named.
+code 2 declare gpu --slots 4
+told "(pid $patient) waits for the thaw of gpu"
+die KILL "$patient"
+check "the new size" wait_until 5 lokt declare gpu --slots 4
+check "the thaw" sh -c "$thaw"
+code 0 guard gpu --take 4 --try -- true

@@ -1,0 +1,55 @@
+/* The steps that resize a pool which is in use. See report.h. */
+#include <string.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "client/freeze.h"
+#include "client/mount.h"
+#include "explain/party.h"
+#include "report.h"
+
+#define LABEL "resize"
+
+/* A freeze refuses the waiters, except those that wait for its end. */
+static void steps_say(const struct lock_view *lock)
+{
+	const char *lokt = advice_lokt(), *name = lock->name;
+
+	say("to empty %s, run: %s freeze %s 1d --label " LABEL " && %s wait %s", name, lokt, name,
+		lokt, name);
+	say("that lets running jobs finish, and refuses new and waiting ones; a waiter with --wait "
+	    "stays, and its user must end it");
+	json_each(item, lock->freeze.json ? lock->json : NULL, "waiters") {
+		const struct party waiter = party_of(item);
+
+		say("%s (%s) waits for the thaw of %s", who_text(&waiter), process_text(&waiter),
+			name);
+	}
+	say("then repeat this command, and run: %s unfreeze %s --label " LABEL, lokt, name);
+}
+
+/* Returns true if a declaration of `pattern` would govern a lock. A narrower declaration keeps its names. */
+static bool would_govern(const char *pattern, const struct lock_view *lock)
+{
+	const char *governor = json_text(lock->declared, "name");
+
+	if (!freeze_covers(pattern, lock->name))
+		return false;
+	return !lock->declared || strcmp(governor, pattern) == 0 ||
+		!freeze_covers(pattern, governor);
+}
+
+void resize_say(const struct mount *mount, const char *pattern, uint32_t slots)
+{
+	cJSON *status = mount_status(mount, NULL);
+
+	json_each(item, status, "locks") {
+		const struct lock_view lock = lock_of(item);
+		const cJSON *waiter = cJSON_GetArrayItem(cJSON_GetObjectItem(item, "waiters"), 0);
+		const struct party first = lock.holder.json ? lock.holder : party_of(waiter);
+
+		if (first.json && first.slots != slots && would_govern(pattern, &lock))
+			steps_say(&lock);
+	}
+	cJSON_Delete(status);
+}

@@ -1,0 +1,57 @@
+/* Advice on standard output. See advice.h. */
+#include <stdio.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "advice.h"
+#include "base/output.h"
+#include "base/prose.h"
+
+#define ALIGNED_MAX 100 /* a longer command does not widen the other lines */
+
+/* Returns the width of the commands, beside which their effects stand. It is 0 if the terminal is too narrow for that. */
+static int commands_width(const struct advice *advice)
+{
+	const size_t room = output_width();
+	size_t width = 0, does = 0;
+
+	for (size_t i = 0; i < advice->count; i++) {
+		if (strlen(advice->lines[i].command) <= ALIGNED_MAX || room > 0)
+			width = MAX(width, strlen(advice->lines[i].command));
+		does = MAX(does, strlen(advice->lines[i].does));
+	}
+	return room > 0 && 2 + width + 2 + does > room ? 0 : (int)width;
+}
+
+/* A command is never folded, so that it can be copied. */
+void advice_print(const struct advice *advice)
+{
+	const int width = commands_width(advice);
+
+	puts("What you can do:");
+	for (size_t i = 0; i < advice->count; i++) {
+		if (width > 0 || output_width() == 0) {
+			printf("  %-*s  %s\n", width, advice->lines[i].command,
+				advice->lines[i].does);
+		} else {
+			printf("  %s\n", advice->lines[i].command);
+			prose("      %s\n", advice->lines[i].does);
+		}
+	}
+	if (advice->warning)
+		prose("  %s\n", advice->warning);
+	if (advice->ask)
+		prose("  %s\n", advice->ask);
+}
+
+void advice_print_json(const struct advice *advice, cJSON *object)
+{
+	cJSON *commands = cJSON_AddArrayToObject(object, "advice");
+
+	for (size_t i = 0; i < advice->count; i++)
+		cJSON_AddItemToArray(commands, cJSON_CreateString(advice->lines[i].command));
+	char *text = cJSON_PrintUnformatted(object);
+
+	puts(text ? text : "{}");
+	cJSON_free(text);
+}
