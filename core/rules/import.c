@@ -2,7 +2,6 @@
 #include "import.h"
 
 #include <string.h>
-#include <sys/param.h>
 
 #include "cooldown.h"
 #include "core/base/duration.h"
@@ -183,7 +182,7 @@ static bool freeze_import(struct engine *engine, const struct event *event,
 		.process.host = record->host, .uid = record->uid, .owner = record->owner};
 	freeze.why = record->detail;
 	if (record->since_ms)
-		began_ms = MIN(record->since_ms, began_ms);
+		began_ms = moment_earlier(record->since_ms, began_ms);
 	freeze.ttl_ms =
 		(end_of(engine, record->until_wall_ms, record->ttl_ms) - engine->now.boot_ns) /
 		1000000;

@@ -1,8 +1,6 @@
 /* See watch.h. */
 #include "watch.h"
 
-#include <sys/param.h>
-
 #include "core/base/path.h"
 #include "core/state/health.h"
 #include "core/state/state.h"
@@ -55,7 +53,7 @@ static struct job_past trouble_news(
 		news.failed_ms = said->failed_ms;
 	}
 	if (!overdue && said->due_ms - (int64_t)record->overdue_ms >= success_ms) {
-		news.due_ms = MIN(said->due_ms, record->wall_ms - 1);
+		news.due_ms = moment_earlier(said->due_ms, record->wall_ms - 1);
 		news.stopped_ms = said->stopped_ms;
 	}
 	if (!failed && !overdue && (news.failed_ms || news.due_ms)) {
@@ -112,7 +110,7 @@ static void verdict_keep(const struct engine *engine, struct job *job, int64_t n
 	struct job_past *past = &job->past;
 
 	if (job_is_overdue(engine, job, now_ms, 0))
-		past->due_ms = MIN(job_due(engine, job, now_ms, 0), now_ms - 1);
+		past->due_ms = moment_earlier(job_due(engine, job, now_ms, 0), now_ms - 1);
 	if (!job_is_within(job, past->acked_ms, now_ms))
 		past->acked_ms = past->acked_uid = 0;
 	if (!job_is_within(job, past->stopped_ms, now_ms))
@@ -168,7 +166,7 @@ void thaw_note(struct engine *engine, const struct record *record)
 	if (!record->since_ms || !record_key(record, &freeze.key))
 		return;
 	if (record->until_wall_ms) /* a thaw is late if the daemon was away */
-		end_ms = MIN(end_ms, record->until_wall_ms);
+		end_ms = moment_earlier(end_ms, record->until_wall_ms);
 	for (struct job *job = NULL; (job = job_after(engine, NULL, job));) {
 		if (job_was_stopped(engine, job, record->since_ms, end_ms, uid) &&
 			freeze_covers(engine, &freeze, job->name)) {

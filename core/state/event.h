@@ -20,6 +20,16 @@ struct now {
 	int64_t wall_ms;  /* since 1970: what people read */
 };
 
+/* Return the earlier and the later of two times of day. */
+static inline int64_t moment_earlier(int64_t a_ms, int64_t b_ms)
+{
+	return a_ms < b_ms ? a_ms : b_ms;
+}
+static inline int64_t moment_later(int64_t a_ms, int64_t b_ms)
+{
+	return a_ms > b_ms ? a_ms : b_ms;
+}
+
 #define GRACE_MS 1000 /* how long an interrupted waiter's place is kept: the contract's EINTR */
 
 /* Identifies a process by its number on its host and its start time, because numbers are reused. */

@@ -112,7 +112,7 @@ uint32_t event_rules(const struct event *event)
 	case EVENT_REASON: return 5;
 	case EVENT_FORGET: return strstr(event->name, JOB_USER) ? 6 : 5;
 	case EVENT_OUTCOME:
-	case EVENT_ACK: return 6;
+	case EVENT_ACK: return 6; /* Rule "trouble". */
 	case EVENT_CHANGE:
 		return event->change->at.folder == NODE_DECLARED ||
 				event->change->to.folder == NODE_DECLARED
