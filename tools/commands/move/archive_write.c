@@ -74,7 +74,7 @@ static void term_write(const struct term *term, struct text *text)
 		text, term->kind == TERM_COOLDOWN ? "every_ms" : "ttl_ms", (uint64_t)term->ttl_ms);
 	if (term->kind == TERM_LEASE)
 		text_key_time(text, "acquired_ts", term->since_ms);
-	if (term->kind == TERM_FREEZE)
+	if (term->kind == TERM_FREEZE && term->since_ms)
 		text_key_time(text, "began_ts", term->since_ms);
 	text_key_time(text, "expires_at", term->until_ms);
 	if (*term->reason)
