@@ -18,7 +18,7 @@ expect 0 "events: "
 for event in agent container kill future read_only move declare; do
 	expect 1 "false ok after $event" $event
 done
-expect 1 "false ok after agent_end" agent agent_end
+expect 1 "false ok after agent_end" agent agent_end --verdicts 900
 expect 1 "false ok after retime" retime hang
 expect 1 "false ok after waiting" freeze_all
 expect 1 "false alarm after thaw" freeze refused thaw

@@ -10,7 +10,6 @@ from typing import Optional
 
 ROOT, ADA = 0, 60901
 ALL = None  # the user of a declared watch
-IN_THE_FUTURE = -math.inf  # the deadline of a job whose last success lies in the future. No freeze excuses that.
 LABEL = "holidays"  # of the freezes that some starts pass
 
 
@@ -34,18 +33,22 @@ class Reading:
     failed: bool = False
     acked: bool = False
     acked_failure: bool = False
+    future: bool = False  # its last success lies in the future
     hung: bool = False  # its time ran out while it held the lock
     ran_out: set[object] = dataclasses.field(default_factory=set)  # the freezes during which its time ran out
     refused: dict[object, int] = dataclasses.field(default_factory=dict)  # the last start that each freeze refused
 
     def trouble(self, now, excused):
-        if self.failed or self.due == IN_THE_FUTURE:
-            return True
-        return now > self.due and (not excused or self.acked_failure and not self.lenient)
+        inexcusable = self.future or self.acked_failure and not self.lenient
+        return self.failed or now > self.due and (inexcusable or not excused)
+
+    def on_its_own_time(self):
+        """Returns false while its deadline comes from an acknowledgement, or from a start that a lasting freeze has refused."""
+        return not self.acked and not self.ran_out
 
     def rank(self, now):
         """Sorts the job first whose record a declared watch continues. The rules do not choose between two overdue jobs."""
-        return self.due != IN_THE_FUTURE, now < self.due, not self.acked, -self.due if self.lenient else self.due
+        return not self.future, now < self.due, not self.acked, -self.due if self.lenient else self.due
 
     def restart(self, now):
         self.start, self.due, self.changed, self.hung = now, now + self.limit, False, False
@@ -54,8 +57,9 @@ class Reading:
     def succeed(self, now, date):
         """The hold has ended at `now`, and its command at `date`."""
         self.failed = self.acked_failure = False
-        if date - now > self.limit:
-            self.acked, self.due = False, IN_THE_FUTURE
+        self.future = date - now > self.limit
+        if self.future:
+            self.acked, self.due = False, -math.inf
         elif now - date < self.limit:
             self.acked = False
             self.restart(now)
@@ -72,7 +76,7 @@ class Reading:
         self.limit = limit
         if now > self.due:
             return
-        if not self.changed and not self.acked:
+        if not self.changed and self.on_its_own_time():
             self.start, self.changed = now, True
         self.due = self.start + limit
 
@@ -81,7 +85,7 @@ class Reading:
         self.limit = limit
         if now > self.due:
             return
-        if not self.acked:
+        if self.on_its_own_time():
             self.restart(now)
         self.changed, self.due = True, self.start + limit
 
@@ -99,7 +103,7 @@ class Reading:
         self.refused = {key: at for key, at in self.refused.items() if key in keys}
         self.ran_out &= keys
         self.hung |= holds and now > self.due
-        if holds or not self.lenient and (self.hung or self.acked):
+        if holds or not self.lenient and (self.hung or self.acked or self.future):
             return
         self.ran_out |= {self.key(freeze) for freeze in freezes if freeze.since < self.due < now}
         last = max((at for key, at in self.refused.items() if key in self.ran_out), default=-math.inf)
