@@ -205,6 +205,8 @@ class Name:
         self.watches = {ALL: heirs}
 
     def move(self):
+        """An export has no runs. So a job whose last success lay in the future arrives as one that is simply overdue."""
         for readings in self.watches.values():
             for reading in readings:
+                reading.future = False
                 reading.hand_over(self.now, reading.limit)
