@@ -124,7 +124,7 @@ static void limit_check(void)
 void jobs_judge_line(struct bytes bytes)
 {
 	const struct json line = {bytes.data, bytes.len};
-	const bool had_jobs = fold.rules >= 5;
+	const unsigned long rules = fold.rules, user_max = rules >= 5 ? fold.user_max : UINT_MAX;
 	char name[FOLD_VALUE];
 
 	if (!jobs_judged)
@@ -135,8 +135,8 @@ void jobs_judge_line(struct bytes bytes)
 	rules_check(line);
 	if (!has_jobs())
 		return;
-	if (json_event_is(line, "settings") && !had_jobs)
-		must(fold.user_max == UINT_MAX, "the line of the rise has max_jobs");
+	if (json_event_is(line, "settings") && fold.rules > rules)
+		must(fold.user_max == user_max, "the line of the rise changes max_jobs");
 	else if (json_event_is(line, "settings"))
 		limit_check();
 	else if (json_event_is(line, "acquire"))

@@ -286,7 +286,7 @@ def jobs():
         os.write(fd.fileno(), b"outcome exit 3")
     assert json.loads(read("jobs.json"))["jobs"] is not None
     for name in os.listdir(path("jobs")):
-        write(b"ack\n", "jobs", name)
+        write(b"ack\n", f"jobs/{name}")
         with open(os.path.join(path("jobs"), name), "rb") as file:
             assert json.load(file)["jobs"]
         os.unlink(os.path.join(path("jobs"), name))
