@@ -5,7 +5,7 @@ here=$(dirname "$0")
 [ "$(id -u)" = 0 ] || { echo "SKIP: the referee needs root" && exit 77; }
 old=$("$here/../promises/build-release.sh" 31f1912) || { code=$? && echo "$old" && exit $code; }
 
-# expect CODE TEXT EVENT…: with these events the referee exits with CODE, and its summary has the text.
+# expect CODE TEXT EVENT… [FLAG…]: with these events the referee exits with CODE, and its summary has the text.
 expect() {
 	local said code
 	said=$("$here/run" --programs "$old" --verdicts 300 --only "${@:3}" 2>&1)
@@ -15,10 +15,11 @@ expect() {
 }
 
 expect 0 "events: "
-for event in agent container kill future read_only move declare; do
+for event in agent container kill future read_only move; do
 	expect 1 "false ok after $event" $event
 done
 expect 1 "false ok after agent_end" agent agent_end --verdicts 900
 expect 1 "false ok after retime" retime hang
-expect 1 "false ok after waiting" freeze_all
+expect 1 "false ok after declare" declare --verdicts 600
+expect 1 "false ok after freeze_all" freeze_all
 expect 1 "false alarm after thaw" freeze refused thaw
