@@ -22,4 +22,4 @@ expect 1 "false ok after agent_end" agent agent_end --verdicts 900
 expect 1 "false ok after retime" retime hang
 expect 1 "false ok after declare" declare --verdicts 600
 expect 1 "false ok after freeze_all" freeze_all
-expect 1 "false alarm after thaw" freeze refused thaw
+expect 1 "false alarm after thaw_all" freeze_all
