@@ -81,6 +81,19 @@ const char *duration_coarse(int64_t ms)
 	return str("%" PRId64 "d", s / 86400);
 }
 
+const char *duration_rounded(int64_t ms)
+{
+	int64_t unit_s = 86400;
+
+	if (ms < 60 * 1000)
+		unit_s = 1;
+	else if (ms < 3600 * 1000)
+		unit_s = 60;
+	else if (ms < 48 * 3600 * 1000)
+		unit_s = 3600;
+	return duration_coarse(ms + unit_s * 1000 / 2);
+}
+
 int64_t monotonic_us(void)
 {
 	struct timespec now;

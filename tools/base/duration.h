@@ -22,6 +22,9 @@ const char *duration_text(int64_t ms);
 /* Returns milliseconds in one unit as such a string, for the board: "45s", "2m", "29h", "3d". */
 const char *duration_coarse(int64_t ms);
 
+/* Does the same, but rounds to the nearest unit. So 26 hours less a second are "26h". */
+const char *duration_rounded(int64_t ms);
+
 /* The current CLOCK_MONOTONIC, for measuring durations, in microseconds and in milliseconds. */
 int64_t monotonic_us(void);
 int64_t monotonic_ms(void);

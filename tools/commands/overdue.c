@@ -167,7 +167,8 @@ static void name_confirm(
 	if (!watch_ms(record))
 		absence_say(mount, summary, name, uid);
 	else if (remind && json_is(json_object(record, "last"), "result", "untold"))
-		say("%s: the last run told no outcome, so the watch saw no success; release the "
+		say("%s: the last run ended without an exit code, so the watch saw no success; "
+		    "release the "
 		    "lease with unlock --exit CODE",
 			name);
 	cJSON_Delete(records);

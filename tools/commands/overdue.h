@@ -30,7 +30,7 @@ void overdue_prepare(const struct mount *mount, struct request *request, bool le
 /* Call it when a watch gets the new time `ms`. Warns if the flag has the unit M, which is a month for systemd. */
 void overdue_unit_warn(const char *name, int64_t ms);
 
-/* Call it with the errno of the request, or 0. Warns if a name has no watch, or with `lease` if its last run told no outcome. */
+/* Call it with the errno of the request, or 0. Warns if a name has no watch, or with `lease` if its last run had no exit code. */
 void overdue_confirm(const struct mount *mount, const struct request *request, bool lease, int err);
 
 #endif

@@ -14,7 +14,7 @@ code 0 guard blocked --grace 1m -n -q -E 0 --overdue-after 1ms -- true
 same "no warning" "" "$(<"$T/said")"
 code 2 jobs --trouble
 told "skipped; maria holds it"
-told "failed (3)"
+told "exit 3, "
 code 2 last billing
 told "@a: exit 3"
 code 0 jobs --forget blocked

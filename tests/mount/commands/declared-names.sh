@@ -30,7 +30,7 @@ gets() {
 
 # rows NAME: its rows on the board, without the ages.
 rows() {
-	"$LOKT" jobs "$1" | sed -E '1d; s/ +/ /g; s/[0-9]+[sm]\b/N/g'
+	"$LOKT" jobs "$1" | sed -E '1d; s/ +/ /g; s/[0-9]+[smh]\b/N/g'
 }
 
 # ---- a declared size needs no flag, and asking for it is no refusal ----
@@ -106,11 +106,11 @@ declaration weekly@overdue=1h 666 "$ada:0"
 code_as "$bob" 0 guard weekly --overdue-after 2h -- true
 same "--overdue-after does not warn" "" "$(<"$T/said")"
 code_as "$carol" 1 guard weekly -- false
-same "one row has the runs of all users" "weekly failed (1) .x N ago failed N ago" "$(rows weekly)"
+same "one row has the runs of all users" "weekly failed .x N ago exit 1, N ago" "$(rows weekly)"
 code 3 last weekly --user "$ada"
 code_as "$bob" 0 guard gpu --overdue-after 1h -- true
 code_as "$carol" 1 guard gpu --overdue-after 1ms --slots 8 -- true
 same "each watch has its row" "gpu ($carol) overdue N never skipped N ago: wrong --slots
-gpu ($bob) ok . N ago watched" "$(rows gpu)"
+gpu ($bob) ok . N ago due in N" "$(rows gpu)"
 code 0 stats --json late
 told '"declared":1,"slots":0'

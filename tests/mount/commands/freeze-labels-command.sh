@@ -27,7 +27,7 @@ shows '^prod-web is frozen .* label upgrade'
 code 0 top
 shows '^prod-\* is frozen'
 code 0 jobs
-shows '^prod-db .* frozen for [0-9]+d more: holidays$'
+shows '^prod-db .* frozen for [0-9]+d[0-9]+h more: holidays$'
 code 2 why prod-web
 shows "^  lokt unfreeze 'prod-\*' --label holidays +lifts"
 shows '^  lokt unfreeze prod-web --label upgrade +lifts'

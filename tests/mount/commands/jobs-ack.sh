@@ -24,7 +24,7 @@ code 0 jobs --ack billing
 same "the answer" "acknowledged billing ($me)" "$(<said)"
 code 0 jobs --trouble
 code 2 last billing
-same "the row" "billing acked x never acked by $me N ago; failed N ago" "$(row billing)"
+same "the row" "billing acked x never acked by $me N ago; exit 1, N ago" "$(row billing)"
 same "the JSON" '["failed",null,false]' "$(verdict billing)"
 code 0 jobs --html
 told '<title>No job in trouble, 1 acknowledged'
@@ -60,10 +60,10 @@ jq -cn '{now: "2026-01-28T12:00:00.000Z", jobs: [
 	] | map(.trouble = true | .watch.overdue_ms = 7200000)}' >written/jobs.json
 same "a success in the future" "ahead overdue . in N check the clock: last success is N ahead" "$(row ahead)"
 same "its JSON" '["overdue","clock",true]' "$(verdict ahead)"
-same "no outcome" "silent no outcome ? never ended without an outcome N ago" "$(row silent)"
+same "no outcome" "silent no outcome ? never ended without an exit code N ago" "$(row silent)"
 same "its JSON" '["untold",null,true]' "$(verdict silent)"
 code 0 top
-told "silent is in trouble: ended without an outcome 1h ago"
+told "silent is in trouble: ended without an exit code 1h ago"
 told "ahead is in trouble: check the clock"
 
 # ---- a mount that refuses every job gives no all-clear ----

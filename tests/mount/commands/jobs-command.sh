@@ -34,7 +34,7 @@ told "no job matches godo; the nearest is good"
 code 3 jobs --trouble good one-off
 told "one-off is not watched"
 code 3 jobs good 'x*'
-row 'good ok \. [0-9]+[sm] ago watched'
+row 'good ok \. [0-9]+[sm] ago due in (1h|5[0-9]m)'
 
 # ---- failures and the present ----
 code 0 guard billing --overdue-after 1h -- true
@@ -48,18 +48,18 @@ exec 3>"$M/run/file"
 flock 3
 code 0 jobs
 same "trouble comes first, then other failures" "billing killed one-off deploy good gpu release" "$(names)"
-row 'billing failed \(3\) \.x [0-9]+[sm] ago failed [0-9]+[sm] ago'
+row 'billing failed \.x [0-9]+[sm] ago exit 3, [0-9]+[sm] ago'
 row 'killed failed x never killed by signal 9, [0-9]+[sm] ago'
-row 'one-off failed \(1\) x never not watched; failed [0-9]+[sm] ago'
+row 'one-off failed x never exit 1, [0-9]+[sm] ago; not watched'
 row 'deploy - - ci-41 for [0-9]+[sm]; 1 waits'
 row 'gpu - - 3 of 4 slots'
-row 'release - - frozen for 2d more: holidays'
+row 'release - - frozen for 2d[01]h more: holidays'
 LC_ALL=C.UTF-8 code 0 jobs billing
 told '·✗'
 code 0 jobs 'g*' billing
 same "operands" "billing good gpu" "$(names)"
 code 2 jobs --trouble
-same "only trouble" "billing killed" "$(names)"
+same "only trouble, and no advice in a pipe" "billing killed" "$(names)"
 code 0 jobs --trouble 'g*'
 code 2 jobs --trouble billing godo
 told "no job matches godo"
@@ -68,6 +68,24 @@ check "the JSON" jq -e '.current and .more == 0 and (.jobs | length == 1) and (.
 	.state == "failed" and .runs == "sf" and .failures == 1 and .last.exit == 3 and .watch.overdue_ms == 3600000 and
 	.last_success_ts != null and .holders == 0 and .waiters == 0 and .frozen == false and .detail != "")' "$T/said"
 die KILL "$waiter"
+
+# ---- exit codes with a meaning, and a job that hangs ----
+code 127 guard typo --overdue-after 1h -- /no/such/command
+for _ in 1 2; do
+	code 124 guard slow --overdue-after 1h -- sh -c 'exit 124'
+done
+code 0 guard stuck --overdue-after 1h -- true
+hold stuck stuck@overdue=1h
+code 0 jobs stuck
+row 'stuck ok \. [0-9]+[sm] ago running [0-9]+[sm]'
+code 2 guard stuck -n --overdue-after 1h -- true
+code 0 jobs typo slow stuck
+row 'typo failed x never exit 127, command not found, [0-9]+[sm] ago'
+row 'slow failed xx never exit 124, timed out, [0-9]+[sm] ago; failed 2 times'
+row 'stuck ok \. [0-9]+[sm] ago running [0-9]+[sm]; a start was skipped [0-9]+[sm] ago'
+shows 80x30 "$LOKT" jobs typo stuck
+sees '^To see the cause: lokt why typo$'
+code 0 jobs --forget typo slow
 
 # ---- why a job is overdue ----
 code 0 guard stopped --overdue-after 1ms -- true
@@ -83,8 +101,8 @@ code 0 jobs --all
 row 'stopped overdue [0-9]+[sm] \. [0-9]+[sm] ago not started since [A-Z][a-z]{2} [0-9:]{5}'
 row 'hangs overdue [0-9]+[sm] never still running after [0-9]+[sm]'
 row 'blocked overdue [0-9]+[sm] never skipped; maria holds it for [0-9]+[sm]'
-row 'cooling overdue .* in a cooldown for 2d more'
-row 'paused excused never frozen for 5[0-9]m more'
+row 'cooling overdue .* in a cooldown for 2d[12]h more'
+row 'paused excused never frozen for (5[0-9]m[0-9]+s|1h0m) more'
 row 'absent overdue [0-9]+[sm] never never started'
 same "the causes" "overdue:skipped overdue:cooldown overdue:running overdue:not-started excused:null" \
 	"$(causes blocked cooling hangs stopped paused)"

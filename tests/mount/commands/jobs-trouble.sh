@@ -41,7 +41,7 @@ refute "the table has only locks" grep billing table
 same "the trouble goes beside it" "blocked stopped billing" "$(cut -d' ' -f2 "$T/said" | xargs)"
 shows 80x24 "$LOKT" top
 sees 'trouble 3'
-sees '^billing +failed \(3\) +failed '
+sees '^billing +failed +exit 3, '
 sees '^blocked +overdue [0-9]+[sm] +skipped; maria holds it'
 code 0 guard billing -- true
 misses '^billing +failed'

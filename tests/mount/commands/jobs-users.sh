@@ -17,30 +17,30 @@ code_as() {
 
 # rows NAME: the first columns of its rows, without the ages.
 rows() {
-	"$LOKT" jobs "$1" | sed -E '1d; s/ +/ /g; s/[0-9]+[sm]\b/N/g'
+	"$LOKT" jobs "$1" | sed -E '1d; s/ +/ /g; s/[0-9]+[smh]\b/N/g'
 }
 
 # ---- another user's success hides no failure ----
 code 1 guard backup --overdue-after 1h -- false
 code_as "$ada" 0 guard backup -- true
-same "the watch names its user" "backup (root) failed (1) x never failed N ago" "$(rows backup)"
+same "the watch names its user" "backup (root) failed x never exit 1, N ago" "$(rows backup)"
 code_as "$bob" 0 guard backup --overdue-after 1h -- true
-same "a row for each watch" "backup (root) failed (1) x never failed N ago
-backup ($bob) ok . N ago watched" "$(rows backup)"
+same "a row for each watch" "backup (root) failed x never exit 1, N ago
+backup ($bob) ok . N ago due in N" "$(rows backup)"
 code_as "$ada" 2 jobs --trouble backup
 
 # ---- a name without a watch has one row ----
 code_as "$bob" 0 guard deploy -- true
 code_as "$ada" 0 guard deploy -- true
 code_as "$ada" 5 guard deploy -- sh -c 'exit 5'
-same "the last run, and anybody's success" "deploy failed (5) x N ago not watched; failed N ago" "$(rows deploy)"
+same "the last run, and anybody's success" "deploy failed x N ago exit 5, N ago; not watched" "$(rows deploy)"
 
 # ---- a stranger's freeze excuses nothing ----
 code_as "$ada" 0 guard report --overdue-after 1ms -- true
 code_as "$bob" 0 lock report 1h --owner bob
 code_as "$bob" 0 freeze report 90m --reason mine
 code 2 jobs --trouble report
-told "frozen by $bob for 1h more: mine"
+check "the freeze is named" grep -E "frozen by $bob for 1h[23][0-9]m more: mine" "$T/said"
 
 code_as "$bob" 2 why report
 refute "a stranger is not told to end the watch" grep -e --forget -e --ack "$T/said"

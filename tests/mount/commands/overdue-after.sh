@@ -41,7 +41,7 @@ silent
 watched lease 3600000
 code 0 unlock lease
 code 0 lock lease -q --overdue-after 1h
-told "the last run told no outcome"
+told "the last run ended without an exit code"
 code 0 unlock lease --exit 0
 code 0 lock lease -q --overdue-after 1h
 silent

@@ -25,16 +25,6 @@ static const char *moment_text(int64_t ms, int64_t now_ms)
 	return str("%s", text);
 }
 
-/* Returns the first of the lock's "holders" or "waiters" that is of the job's user. A declared watch is of all users. */
-static struct party own_find(const struct job_row *row, const char *key)
-{
-	json_each(item, row->lock.json, key)
-		if (json_true(row->record, "declared") ||
-			json_int(item, "uid", -1) == json_int(row->record, "uid", 0))
-			return party_of(item);
-	return party_of(NULL);
-}
-
 bool moment_is_ahead(const struct job_row *row, int64_t ms)
 {
 	return row->watch && ms - row->now_ms > json_int(row->watch, "overdue_ms", 0);
@@ -59,7 +49,7 @@ static bool holder_is_run(const struct job_row *row, const struct party *holder)
 
 static const char *running_text(const struct job_row *row)
 {
-	const struct party holder = own_find(row, "holders");
+	const struct party holder = own_party(row, "holders");
 	const bool failed = json_int(row->last, "token", -1) == holder.token;
 
 	return str_if(holder.json && holder_is_run(row, &holder), "%s after %s",
@@ -74,7 +64,7 @@ static const char *frozen_text(const struct job_row *row)
 
 static const char *waiting_text(const struct job_row *row)
 {
-	const struct party waiter = own_find(row, "waiters");
+	const struct party waiter = own_party(row, "waiters");
 
 	if (!waiter.json)
 		return "";
@@ -91,7 +81,7 @@ static const char *untold_text(const struct job_row *row)
 {
 	const bool untold = still_starts(row) && json_is(row->last, "result", "untold");
 
-	return untold ? "its last run told no outcome" : "";
+	return untold ? "its last run ended without an exit code" : "";
 }
 
 static const char *failing_text(const struct job_row *row)
@@ -104,7 +94,7 @@ static const char *failing_text(const struct job_row *row)
 /* The record has no refusals by a cooldown, so it cannot tell whether the job starts meanwhile. */
 static const char *cooling_text(const struct job_row *row)
 {
-	const char *left = duration_coarse(json_int(row->lock.cooldown, "remaining_ms", 0));
+	const char *left = left_text(json_int(row->lock.cooldown, "remaining_ms", 0));
 
 	if (!row->lock.cooldown)
 		return "";

@@ -6,6 +6,7 @@
 
 #include "base/duration.h"
 #include "base/json.h"
+#include "client/caller.h"
 #include "client/label.h"
 #include "client/records.h"
 #include "explain/event.h"
@@ -13,6 +14,23 @@
 const char *since_text(const struct job_row *row, int64_t ms)
 {
 	return duration_coarse(row->now_ms - ms);
+}
+
+const char *left_text(int64_t ms)
+{
+	char text[DURATION_TEXT];
+
+	duration_abridge(text, sizeof(text), ms);
+	return str("%s", text);
+}
+
+struct party own_party(const struct job_row *row, const char *key)
+{
+	json_each(item, row->lock.json, key)
+		if (json_true(row->record, "declared") ||
+			json_int(item, "uid", -1) == json_int(row->record, "uid", 0))
+			return party_of(item);
+	return party_of(NULL);
 }
 
 /* The board leaves out what guard --grace adds to a label. */
@@ -36,6 +54,19 @@ const char *holders_clause(const struct job_row *row, bool obstacle)
 		str_opt(": ", holder->reason));
 }
 
+const char *running_clause(const struct job_row *row)
+{
+	const struct party run = own_party(row, "holders");
+
+	if (!row->watch || !run.json || row->lock.holders > 1)
+		return "";
+	if (run.lease && !holder_has_grace(run.json))
+		return "";
+	if (json_int(row->last, "token", -1) == run.token) /* only its heirs are left */
+		return "";
+	return str("running %s%s", duration_coarse(run.age_ms), str_opt(": ", run.reason));
+}
+
 const char *waiters_clause(const struct job_row *row)
 {
 	const int count = row->lock.waiters;
@@ -49,7 +80,7 @@ const char *freeze_clause(const struct job_row *row, bool blame)
 
 	return str_if(freeze->json, "frozen%s for %s more%s",
 		str_if(blame, " by %s", owner_text(freeze->owner, freeze->uid)),
-		duration_coarse(freeze->left_ms),
+		left_text(freeze->left_ms),
 		str_opt(": ", *freeze->reason ? freeze->reason : freeze->label));
 }
 
@@ -63,14 +94,26 @@ static const char *loss_text(const cJSON *last)
 	return json_is(last, "event", "force-break") ? "its hold was broken" : "its hold expired";
 }
 
+/* Returns what an exit code means to guard, the shell and timeout(1), or "". */
+static const char *code_meaning(int64_t code)
+{
+	switch (code) {
+	case 124: return "timed out";
+	case 126: return "command cannot be run";
+	case 127: return "command not found";
+	default: return "";
+	}
+}
+
 const char *ending_clause(const struct job_row *row)
 {
 	const cJSON *last = row->last;
+	const int64_t code = json_int(last, "exit", 0);
 
 	if (json_is(last, "result", "untold"))
-		return "no outcome told";
-	if (json_int(last, "exit", 0) > 0)
-		return str("exit %" PRId64, json_int(last, "exit", 0));
+		return "ended without an exit code";
+	if (code > 0)
+		return str("exit %" PRId64 "%s", code, str_opt(", ", code_meaning(code)));
 	if (json_int(last, "signal", 0) > 0)
 		return str("killed by signal %" PRId64, json_int(last, "signal", 0));
 	return json_is(last, "result", "failed") ? loss_text(last) : "";
@@ -91,8 +134,8 @@ const char *failures_clause(const struct job_row *row)
 const char *untold_clause(const struct job_row *row)
 {
 	if (json_is(row->last, "result", "untold"))
-		return str("ended without an outcome %s ago", since_text(row, row->ended_ms));
-	return "an earlier run ended without an outcome";
+		return str("ended without an exit code %s ago", since_text(row, row->ended_ms));
+	return "an earlier run ended without an exit code";
 }
 
 static const char *refusal_phrase(const char *reason)
@@ -110,6 +153,17 @@ static const char *refusal_phrase(const char *reason)
 bool refusal_lasts(const struct job_row *row)
 {
 	return refusal_of_terms(json_text(row->watch, "refusal"));
+}
+
+const char *overlap_clause(const struct job_row *row)
+{
+	const int64_t refused_ms = record_time_ms(row->watch, "refused_ts");
+	const cJSON *holder = row->lock.holder.json;
+
+	if (!holder || refused_ms <= row->ended_ms ||
+		refused_ms < record_time_ms(holder, "acquired_ts"))
+		return "";
+	return str("a start was skipped %s ago", since_text(row, refused_ms));
 }
 
 const char *skip_clause(const struct job_row *row)

@@ -125,13 +125,14 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 	};
 	struct args args = {.command = "jobs",
 		.synopsis = "[NAME | 'PREFIX*']… [--all | --trouble] [--json | --html]",
-		.about = "Shows what is watched, declared, in use or frozen, or ran in the last "
-			 "day.\n"
-			 "guard --overdue-after DUR watches a job. It is in trouble if it has "
-			 "failed\n"
-			 "since its last success, or has had none for DUR. RUNS ends with the "
-			 "newest\n"
-			 "run: a dot succeeded, a cross failed, and ? told no outcome.\n",
+		.about =
+			"Shows what is watched, declared, in use or frozen, or ran in the last "
+			"day.\n"
+			"guard --overdue-after DUR watches a job. It is in trouble if it has "
+			"failed\n"
+			"since its last success, or has had none for DUR. RUNS ends with the "
+			"newest\n"
+			"run: a dot succeeded, a cross failed, and ? ended without an exit code.\n",
 		FLAGS(flags)};
 
 	return args_parse(&args, argc, argv, code) &&
@@ -239,6 +240,8 @@ static bool board_print(const struct question *question, const struct job_rows *
 		prose("%s\n", freeze_sentence(freeze));
 	if (more > 0)
 		printf("%zu more: %s jobs --all\n", more, advice_lokt());
+	if (rows->count > 0 && rows->all->trouble && output_width() > 0)
+		printf("To see the cause: %s why %s\n", advice_lokt(), rows->all->name);
 	return true;
 }
 

@@ -11,6 +11,7 @@
 #include "base/output.h"
 #include "base/statusline.h"
 #include "base/table.h"
+#include "clauses.h"
 #include "words.h"
 
 enum { COLUMN_JOB, COLUMN_STATE, COLUMN_RUNS, COLUMN_LAST_OK, COLUMN_NOW, COLUMNS };
@@ -28,7 +29,7 @@ static const struct column columns[COLUMNS] = {
 
 /* ---- the table ---- */
 
-/* Returns how many runs each row shows. On a terminal the oldest make room for the texts of the rows in trouble. */
+/* Returns how many runs each row shows. On a terminal the oldest make room for the texts of trouble and of skipped starts. */
 static size_t runs_fit(const struct job_rows *rows, const struct job_words words[])
 {
 	size_t title = strlen("JOB"), state = 0, last_ok = strlen("LAST OK"), now = 0;
@@ -39,13 +40,13 @@ static size_t runs_fit(const struct job_rows *rows, const struct job_words words
 	setlocale(LC_CTYPE, "C.UTF-8"); /* as table_print() does */
 	for (size_t i = 0; i < rows->count; i++) {
 		const size_t wanted = text_width(words[i].now);
+		const bool whole = rows->all[i].trouble || *overlap_clause(&rows->all[i]);
 
 		if (!column_overhangs(&columns[COLUMN_JOB], text_width(words[i].title)))
 			title = MAX(title, text_width(words[i].title));
 		state = MAX(state, strlen(words[i].state));
 		last_ok = MAX(last_ok, strlen(words[i].last_ok));
-		now = MAX(
-			now, rows->all[i].trouble ? wanted : MIN(wanted, columns[COLUMN_NOW].cut));
+		now = MAX(now, whole ? wanted : MIN(wanted, columns[COLUMN_NOW].cut));
 	}
 	const size_t others = title + state + last_ok + now + GAPS;
 

@@ -17,7 +17,7 @@ enum health {
 	HEALTH_FAILED,  /* a run has failed since the last success */
 	HEALTH_EXCUSED, /* overdue during a freeze that excuses it */
 	HEALTH_OK,      /* the last run succeeded */
-	HEALTH_UNTOLD,  /* the last run told no outcome, or one of guard since the last success */
+	HEALTH_UNTOLD,  /* the last run had no exit code, or one of guard since the last success */
 	HEALTH_NEW,     /* watched, and no run has ended yet */
 	HEALTH_NONE,    /* the name has no record */
 };
@@ -31,7 +31,7 @@ struct job_row {
 	const cJSON *last;     /* its last run; NULL: none */
 	struct lock_view lock; /* a name that is not in use has only a freeze */
 	const cJSON *acked;    /* the acknowledgement in force; NULL: none */
-	const char *runs;      /* oldest first: s succeeded, f failed, u told no outcome */
+	const char *runs;      /* oldest first: s succeeded, f failed, u had no exit code */
 	int64_t success_ms;    /* when the last success ended, since 1970; 0: never */
 	int64_t ended_ms;      /* when the last run ended; 0: never */
 	int64_t now_ms;        /* the mount's time */

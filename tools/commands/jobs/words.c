@@ -17,14 +17,15 @@
 
 #define RUNS_TEXT 128 /* room for the marks of all runs of a record */
 
-/* STATE has the exit code of a failure. Any other ending is told here. */
+/* The ending comes first, since a narrow terminal cuts the rest. */
 static const char *failure_text(const struct job_row *row)
 {
-	const char *text = failures_clause(row);
+	const int64_t failures = json_int(row->record, "failures", 0);
 
-	if (json_is(row->last, "result", "failed") && json_int(row->last, "exit", 0) == 0)
-		text = str("%s, %s ago", ending_clause(row), since_text(row, row->ended_ms));
-	return clauses(str_if(!row->watch, "not watched"), text);
+	if (!json_is(row->last, "result", "failed"))
+		return failures_clause(row);
+	return clauses(str("%s, %s ago", ending_clause(row), since_text(row, row->ended_ms)),
+		str_if(failures > 1, "failed %" PRId64 " times", failures));
 }
 
 static const char *ack_text(const struct job_row *row)
@@ -37,22 +38,33 @@ static const char *ack_text(const struct job_row *row)
 	return str("acked by %s %s ago", user, since_text(row, record_time_ms(row->acked, "ts")));
 }
 
+static const char *use_text(const struct job_row *row)
+{
+	const char *running = running_clause(row);
+	const char *holders = *running ? running : holders_clause(row, false);
+
+	if (refusal_lasts(row))
+		return clauses(skip_clause(row), holders);
+	return clauses(holders, overlap_clause(row));
+}
+
 /* Returns NOW for a job that is not overdue. */
 static const char *now_text(const struct job_row *row)
 {
 	const char *past = "";
 
 	if (row->health == HEALTH_FAILED)
-		past = failure_text(row);
+		past = clauses(failure_text(row), str_if(!row->watch, "not watched"));
 	else if (row->health == HEALTH_UNTOLD && row->watch && json_true(row->record, "untold"))
 		past = untold_clause(row);
-	const char *text = clauses(ack_text(row), past, refusal_lasts(row) ? skip_clause(row) : "",
-		holders_clause(row, false), waiters_clause(row), freeze_clause(row, false));
+	const char *text = clauses(
+		ack_text(row), past, use_text(row), waiters_clause(row), freeze_clause(row, false));
 
 	if (*text)
 		return text;
 	if (row->watch)
-		return "watched";
+		return str("due in %s",
+			duration_rounded(record_time_ms(row->watch, "due_ts") - row->now_ms));
 	return str_if(row->declared, "declared for %s", declared_takers(row->declared).text);
 }
 
@@ -66,14 +78,10 @@ static const char *lateness_text(const struct job_row *row)
 
 static const char *state_text(const struct job_row *row)
 {
-	const int64_t code = json_int(row->last, "exit", 0);
-
 	if (row->acked)
 		return "acked";
 	if (row->health == HEALTH_OVERDUE)
 		return str_join(" ", "overdue", lateness_text(row));
-	if (row->health == HEALTH_FAILED && code > 0)
-		return str("failed (%" PRId64 ")", code);
 	if (row->health == HEALTH_UNTOLD)
 		return "no outcome";
 	return row->health == HEALTH_NONE ? "-" : health_word(row->health);

@@ -7,7 +7,7 @@
 
 struct job_words {
 	const char *title;   /* "backup", or "backup (root)" */
-	const char *state;   /* "overdue 3h", "failed (3)", "acked", "ok" */
+	const char *state;   /* "overdue 3h", "failed", "acked", "ok" */
 	const char *last_ok; /* "29h ago", "never", or "-" without a record */
 	const char *now;     /* why it is overdue, or else how it failed and who uses the name */
 	const char *cause;   /* why it is overdue, as one word for programs; NULL if it is not */

@@ -18,7 +18,8 @@ static const struct verdict ok = {CODE_OK, "ok", "ok"};
 static const struct verdict failed = {CODE_HELD, "failed", "failed"};
 static const struct verdict overdue = {CODE_HELD, "overdue", "overdue"};
 static const struct verdict never = {CODE_NOT_FOUND, "never", "unknown, the log has no ended run"};
-static const struct verdict untold = {CODE_NOT_FOUND, "untold", "unknown, a run told no outcome"};
+static const struct verdict untold = {
+	CODE_NOT_FOUND, "untold", "unknown, a run ended without an exit code"};
 static const struct verdict gap = {CODE_NOT_FOUND, "incomplete", "unknown, the log is incomplete"};
 static const struct verdict stale = {CODE_NOT_FOUND, "unavailable", "unknown, no current state"};
 
