@@ -17,6 +17,8 @@ told "skipped; maria holds it"
 told "exit 3, "
 code 2 last billing
 told "@a: exit 3"
+code 0 jobs --html
+told '<b>maria on a</b>'
 code 0 jobs --forget blocked
 code 0 guard billing -- true
 on a
@@ -24,7 +26,6 @@ code 0 jobs --trouble
 code 0 jobs --html
 told '<bdi>a</bdi> <b class="badge">live</b> <small>made this page'
 told '<bdi>b</bdi>'
-told '<b>maria on a</b>'
 
 # ---- cut off ----
 etcd_pause 0
@@ -35,7 +36,7 @@ told '"current":false'
 told '"name":"billing"'
 code 3 jobs --html
 told '<title>This host is cut off'
-told '<h3>billing</h3>'
+told '>billing</a>'
 told '1 ok, 1 failed'
 
 # ---- loading ----

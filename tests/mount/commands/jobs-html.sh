@@ -18,8 +18,9 @@ code 0 jobs --html --mount "$T/a b"
 told '<title>1 job in trouble'
 told "<code>lokt --mount '$T/a b' why bad</code>"
 code 3 jobs --html good missing
-told '<h3>good</h3>'
-refute "only the operands" grep -q '<h3>bad' said
+told '<a>good</a><b>ok</b>'
+refute "only the operands" grep -q '>bad<' said
+refute "only trouble has a card" grep -q '<article' said
 for flags in '--html --json' '--html --trouble' '--html --forget bad' '--since 1h' '--html --since soon' '--html --since 2999-01-01'; do
 	# shellcheck disable=SC2086 # several words
 	code 64 jobs $flags
@@ -46,7 +47,7 @@ board() {
 # shows NAME TEXT…: the lane of this job has each text.
 shows() {
 	local lane text
-	lane=$(tr -d '\n' <said | grep -oP "<a href=\"#j[0-9]+\">$1</a>.*?</div>") || fail "no lane for $1"
+	lane=$(tr -d '\n' <said | grep -oP "<a[^>]*>$1</a>.*?</div>") || fail "no lane for $1"
 	for text in "${@:2}"; do
 		[[ $lane = *"$text"* ]] || fail "the lane of $1 lacks $text: $lane"
 	done
@@ -55,7 +56,7 @@ echo '{"version":1,"now":"2026-01-28T12:00:00.000Z"}' >written/status.json
 board busy db slow spared
 code 3 jobs --html
 told "cannot read the log for the timeline"
-told '<h3>busy</h3>'
+told '<a>busy</a>'
 
 {
 	line 00:30:00 thaw '"name":"slow"'
@@ -83,10 +84,32 @@ same "only one is slower" 1 "$(grep -c '<em>slower' said)"
 told '<text x="50.0%" y="14">06:00</text>'
 told 'complete only since 2026-01-28 00:30:00 UTC'
 
-# ---- many jobs with long names and descriptions get wider columns, and keep their failures ----
+# ---- by default the timeline has a day, but that of a new mount begins with its log ----
+code 0 jobs --html
+told '>since 2026-01-28 00:30:00 UTC'
+shows busy '"failed" d="M31 20v-12h1v12z"'
+refute "nothing is missing" grep -q 'complete only' said
+sed -i 1d written/audit.jsonl
+code 0 jobs --html
+told '>since 2026-01-27 12:00:00 UTC'
+
+# ---- a prefix freeze shows in the lanes of its names, also in each row of a name that two users run ----
+board d db db db-2 dc
+jq -c '.jobs[2].uid = 1' written/jobs.json >users && mv users written/jobs.json
+{
+	line 03:00:00 freeze '"name":"db*","label":"one"'
+	line 04:00:00 freeze '"name":"db*","label":"two"'
+	line 05:00:00 thaw '"name":"db*","label":"one"'
+} >written/audit.jsonl
+code 0 jobs --html --since $since
+same "frozen lanes" 3 "$(grep -c '"frozen" d="M180 26v-26h540v26z"' said)"
+shows d 'no runs</title></svg>'
+shows dc 'no runs</title></svg>'
+
+# ---- many jobs in trouble with long names and descriptions get wider columns, and keep their failures ----
 long=$(printf '%0120d' 0)
 board "$long"{1000..1999}
-jq -c '.declared = [{name: "0*", file: "long"}]' written/jobs.json >declared && mv declared written/jobs.json
+jq -c '.declared = [{name: "0*", file: "long"}] | .jobs[].trouble = true' written/jobs.json >declared && mv declared written/jobs.json
 mkdir written/declared && printf '%01000d' 0 >written/declared/long
 awk -v form="$(seq=0 && line %02d:%02d:00 release "\"name\":\"$long%d\",\"token\":1,\"held_ms\":%d,\"exit\":%d")" 'BEGIN {
 	for (minute = 0; minute < 720; minute += 12)

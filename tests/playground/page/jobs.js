@@ -20,23 +20,38 @@ async function open(file, options, prepare) {
 }
 
 const card = (page, name) => page.locator('article', { has: page.getByRole('heading', { name, exact: true }) });
-const lane = (page, name) => page.locator('.lanes > div', { has: page.getByRole('link', { name }) });
+const row = (page, name) => page.locator('.rows > div', { has: page.getByText(name, { exact: true }) });
 
 async function boardWithoutScript() {
 	const page = await open('jobs.html', { javaScriptEnabled: false });
-	assert.match(await page.title(), /^2 jobs in trouble/);
-	const names = await page.locator('h3').allTextContents();
-	assert.deepEqual([names.length, ...names.slice(0, 2)], [24, 'stopped', 'billing']);
+	assert.match(await page.title(), /^4 jobs in trouble/);
+	assert.deepEqual(await page.locator('h3').allTextContents(), ['stopped', 'billing', 'described', 'late']);
 	assert.match(await card(page, 'stopped').innerText(), /overdue .*not started since .*lokt why stopped/s);
-	assert.match(await card(page, 'deploy').innerText(), /holder\s+ci-41 .*queue 1\s+ci-42 /s);
-	assert.equal(await card(page, 'deploy').locator('q').textContent(), hostile);
-	assert.equal(await card(page, 'release').locator('q').textContent(), hostile);
+	assert.match(await card(page, 'late').innerText(), /holder\s+ci-40 .*queue 1\s+ci-43 /s);
+	assert.equal(await card(page, 'late').locator('q').textContent(), hostile);
+	assert.match(await row(page, 'job-1').innerText(), /^job-1\s+ok\s+\w+ ago\s*$/);
+	assert.match(await row(page, 'deploy').innerText(), /ci-41/);
+	assert.ok((await row(page, 'release').textContent()).includes(hostile.slice(0, 20)));
 	assert.ok((await card(page, 'described').locator('.about').textContent()).startsWith(`${hostile}????000`));
 	assert.equal(await page.locator('img, body script').count(), 0);
-	assert.equal(await page.locator('.lanes > div').count(), 24);
+	assert.equal(await page.locator('.rows > div').count(), 25);
 	for (const [name, mark] of [['billing', 'failed'], ['stopped', 'ok'], ['release', 'frozen'], ['deploy', 'held'], ['deploy', 'refused']])
-		assert.equal(await lane(page, name).locator(`path.${mark}`).count(), 1, `${name} has the mark ${mark}`);
+		assert.equal(await row(page, name).locator(`path.${mark}`).count(), 1, `${name} has the mark ${mark}`);
 	await page.close();
+}
+
+/** No name is cut, and the axis and the legend show while the table fills the window. */
+async function tableFits(page, width) {
+	await page.setViewportSize({ width, height: 300 });
+	const seen = await page.evaluate(() => {
+		document.querySelectorAll('.rows > div')[12].scrollIntoView({ block: 'center' });
+		const boxes = ['.axis', '.legend'].map((part) => document.querySelector(part).getBoundingClientRect());
+		return {
+			cut: [...document.querySelectorAll('.rows a')].filter((name) => name.scrollWidth > name.clientWidth).length,
+			inSight: boxes.map((box) => box.top >= 0 && box.bottom <= innerHeight + 1),
+		};
+	});
+	assert.deepEqual(seen, { cut: 0, inSight: [true, true] });
 }
 
 async function screens() {
@@ -48,6 +63,7 @@ async function screens() {
 			const seen = await page.evaluate(() => [getComputedStyle(document.body).backgroundColor, document.documentElement.scrollWidth]);
 			assert.deepEqual(seen, [background, width]);
 			await shoot(page, `jobs-${colorScheme}-${width}`);
+			await tableFits(page, width);
 		}
 	}
 	await page.close();

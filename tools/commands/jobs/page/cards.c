@@ -104,8 +104,7 @@ static void card_put(const struct cards *cards, size_t index)
 	char description[DESCRIPTION_TEXT], name[WORD_QUOTED];
 
 	description_spell(description, row, cards->brief);
-	MARKUP(cards->markup, "card", {"index", numeral_of(index).text},
-		{"health", health_word(row->health)}, {"title", words.title},
+	MARKUP(cards->markup, "card", {"index", numeral_of(index).text}, {"title", words.title},
 		{"state", words.state}, {"description", description}, {"now", words.now});
 	claims_put(cards, row);
 	if (row->lock.freeze.json)
@@ -115,13 +114,13 @@ static void card_put(const struct cards *cards, size_t index)
 	str_release(mark);
 }
 
-void cards_put(const struct cards *cards, const char *heading, size_t first, size_t end)
+void cards_put(const struct cards *cards, size_t count)
 {
-	assert(first <= end && end <= cards->rows->count);
-	if (first == end)
+	assert(count <= cards->rows->count);
+	if (count == 0)
 		return;
-	markup_put(cards->markup, heading, NULL);
-	for (size_t i = first; i < end; i++)
+	markup_put(cards->markup, "cards", NULL);
+	for (size_t i = 0; i < count; i++)
 		card_put(cards, i);
 	markup_put(cards->markup, "cards-end", NULL);
 }

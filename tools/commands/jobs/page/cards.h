@@ -1,4 +1,4 @@
-/* The rows of the board as cards: the words of the table, and the holders, waiters and freezes in full. */
+/* The jobs in trouble as cards: the words of the table, and the holders, waiters and freezes in full. */
 #ifndef TOOLS_PAGE_CARDS_H
 #define TOOLS_PAGE_CARDS_H
 
@@ -11,8 +11,7 @@ struct cards {
 	bool brief; /* cut the descriptions and the lists, to keep the page small */
 };
 
-/* Prints the part `heading` and the rows from `first` up to `end`, unless there are none. The anchor of a card is the index
- * of its row. */
-void cards_put(const struct cards *cards, const char *heading, size_t first, size_t end);
+/* Prints a card for each of the first `count` rows. The anchor of a card is the index of its row. */
+void cards_put(const struct cards *cards, size_t count);
 
 #endif

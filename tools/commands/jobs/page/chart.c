@@ -8,6 +8,7 @@
 
 #include "base/moment.h"
 #include "base/output.h"
+#include "base/str.h"
 #include "client/label.h"
 #include "commands/jobs/words.h"
 #include "commands/stats/cell.h"
@@ -169,31 +170,81 @@ static void lane_put(struct markup *markup, const struct lane *lane, size_t byte
 	char summary[NOTE_TEXT];
 
 	summary_spell(summary, lane);
-	MARKUP(markup, "lane", {"index", numeral_of(lane->index).text}, {"name", lane->row->name},
-		{"health", lane->row->trouble ? "trouble" : health_word(lane->row->health)},
-		{"summary", summary});
+	MARKUP(markup, "lane", {"summary", summary});
 	paths_put(markup, &drawing);
-	markup_put(markup, "notes", NULL);
-	notes_put(markup, lane);
 	markup_put(markup, "lane-end", NULL);
 }
 
-void chart_put(struct markup *markup, const struct lanes *lanes, size_t lane_bytes)
+/* Returns true if a row needs its NOW. A job in trouble has that on its card. */
+static bool row_has_news(const struct job_row *row)
 {
-	const struct coverage *coverage = &lanes->query.coverage;
+	const bool used = row->lock.holders + row->lock.waiters > 0;
+
+	if (row->trouble)
+		return false;
+	return used || row->lock.freeze.json || row->acked || row->health == HEALTH_FAILED;
+}
+
+/* `lane` may be NULL. */
+static void row_put(struct markup *markup, const struct job_row *row, size_t index,
+	const struct lane *lane, size_t lane_bytes)
+{
+	const void *mark = str_mark();
+	const struct job_words words = job_words_of(row);
+
+	MARKUP(markup, row->trouble ? "trouble-row" : "row", {"index", numeral_of(index).text},
+		{"health", row->acked ? "acked" : health_word(row->health)}, {"title", words.title},
+		{"state", words.state}, {"last_ok", words.last_ok});
+	if (lane)
+		lane_put(markup, lane, lane_bytes);
+	markup_put(markup, "notes", NULL);
+	if (row_has_news(row))
+		MARKUP(markup, "now", {"now", words.now});
+	if (lane)
+		notes_put(markup, lane);
+	markup_put(markup, "row-end", NULL);
+	str_release(mark);
+}
+
+static void heading_put(struct markup *markup, const struct lanes *lanes)
+{
+	if (!lanes) {
+		markup_put(markup, "heading-end", NULL);
+		return;
+	}
+	markup_put(markup, "axis", NULL);
+	ticks_put(markup, "tick", lanes->from_ms, lanes->to_ms);
+	markup_put(markup, "axis-end", NULL);
+	markup_put(markup, "heading-end", NULL);
+	markup_put(markup, "grid", NULL);
+	ticks_put(markup, "grid-line", lanes->from_ms, lanes->to_ms);
+	markup_put(markup, "grid-end", NULL);
+}
+
+static void legend_put(struct markup *markup, const struct lanes *lanes)
+{
+	const int64_t complete_ms = lanes->query.coverage.complete_ms;
 	char time[MOMENT_TEXT];
 
 	moment_spell(time, lanes->from_ms);
-	MARKUP(markup, "timeline", {"since", time});
-	ticks_put(markup, "tick", lanes->from_ms, lanes->to_ms);
-	markup_put(markup, "grid", NULL);
-	ticks_put(markup, "grid-line", lanes->from_ms, lanes->to_ms);
-	markup_put(markup, "lanes", NULL);
-	for (size_t i = 0; i < lanes->count; i++)
-		lane_put(markup, &lanes->all[i], lane_bytes);
-	markup_put(markup, "legend", NULL);
-	moment_spell(time, coverage->complete_ms);
-	if (coverage->complete_ms > lanes->from_ms)
+	MARKUP(markup, "legend", {"since", time});
+	moment_spell(time, complete_ms);
+	if (complete_ms > lanes->from_ms)
 		MARKUP(markup, "coverage", {"since", time});
-	markup_put(markup, "timeline-end", NULL);
+}
+
+void chart_put(struct markup *markup, const struct job_rows *rows, const struct lanes *lanes,
+	size_t lane_bytes)
+{
+	markup_put(markup, "table", NULL);
+	heading_put(markup, lanes);
+	for (size_t i = 0; i < rows->count; i++) {
+		const struct job_row *row = &rows->all[i];
+
+		row_put(markup, row, i, lanes ? lanes_find(lanes, row->name) : NULL, lane_bytes);
+	}
+	markup_put(markup, "rows-end", NULL);
+	if (lanes)
+		legend_put(markup, lanes);
+	markup_put(markup, "table-end", NULL);
 }

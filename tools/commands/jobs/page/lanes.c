@@ -3,6 +3,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <search.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,28 +18,31 @@
 struct sorter {
 	struct lanes *lanes;
 	const struct policy *policy;
-	struct lane **by_name;
-	struct run *freezes; /* those whose end has not been read */
-	size_t nfreezes;
-	bool failed; /* an allocation failed */
+	void *freezes; /* a tree of the runs whose end has not been read */
+	bool failed;   /* an allocation failed */
 };
 
-static int name_compare(const void *name, const void *item)
+/* Returns the first lane whose name does not sort before the first `len` bytes of `name`, or the end of the lanes. */
+static struct lane *lanes_seek(const struct lanes *lanes, const char *name, size_t len)
 {
-	return strcmp(name, (*(struct lane *const *)item)->row->name);
+	size_t low = 0, high = lanes->count;
+
+	while (low < high) {
+		const size_t middle = low + (high - low) / 2;
+
+		if (strncmp(lanes->all[middle].name, name, len) < 0)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return lanes->all + low;
 }
 
-static int lane_compare(const void *left, const void *right)
+struct lane *lanes_find(const struct lanes *lanes, const char *name)
 {
-	return name_compare((*(struct lane *const *)left)->row->name, right);
-}
+	struct lane *lane = lanes_seek(lanes, name, strlen(name));
 
-static struct lane *lane_find(const struct sorter *sorter, const char *name)
-{
-	struct lane *const *found =
-		bsearch(name, sorter->by_name, sorter->lanes->count, sizeof(*found), name_compare);
-
-	return found ? *found : NULL;
+	return lane < lanes->all + lanes->count && strcmp(lane->name, name) == 0 ? lane : NULL;
 }
 
 static size_t column_of(const struct lanes *lanes, int64_t ms)
@@ -68,54 +72,70 @@ static bool lane_paint(const struct lanes *lanes, struct lane *lane, enum mark m
 
 /* ---- freezes ---- */
 
+static void wide_freeze_paint(const struct sorter *sorter, const struct run *freeze, int64_t end_ms)
+{
+	const struct lanes *lanes = sorter->lanes;
+	const char *pattern = freeze->names;
+	const size_t len = freeze_is_prefix(pattern) ? strcspn(pattern, "*") : 0;
+
+	for (struct lane *lane = lanes_seek(lanes, pattern, len);
+		lane < lanes->all + lanes->count && strncmp(lane->name, pattern, len) == 0; lane++)
+		if (policy_reaches(sorter->policy, pattern, freeze->spares, lane->name))
+			lane_paint(lanes, lane, MARK_FROZEN, freeze->at_ms, end_ms);
+}
+
 /* A daemon that was down reports the end of a freeze late. */
 static void freeze_paint(const struct sorter *sorter, const struct run *freeze, int64_t end_ms)
 {
 	const struct lanes *lanes = sorter->lanes;
-	struct lane *own = lane_find(sorter, freeze->names);
+	struct lane *own = lanes_find(lanes, freeze->names);
 
 	if (freeze->expires_ms)
 		end_ms = MIN(end_ms, freeze->expires_ms);
 	if (own)
 		lane_paint(lanes, own, MARK_FROZEN, freeze->at_ms, end_ms);
-	if (!freeze_is_wide(freeze->names) || end_ms < lanes->from_ms)
-		return;
-	for (struct lane *lane = lanes->all; lane < lanes->all + lanes->count; lane++)
-		if (policy_reaches(sorter->policy, freeze->names, freeze->spares, lane->row->name))
-			lane_paint(lanes, lane, MARK_FROZEN, freeze->at_ms, end_ms);
+	if (freeze_is_wide(freeze->names) && end_ms >= lanes->from_ms)
+		wide_freeze_paint(sorter, freeze, end_ms);
 }
 
-/* Paints the freeze that `later` extends or ends, and forgets it. Returns false if its beginning was not read. */
-static bool freeze_close(struct sorter *sorter, const struct run *later)
+static int freeze_compare(const void *left, const void *right)
 {
-	for (size_t i = 0; i < sorter->nfreezes; i++) {
-		struct run *freeze = &sorter->freezes[i];
+	const struct run *a = left, *b = right;
+	const int order = strcmp(a->names, b->names);
 
-		if (strcmp(freeze->names, later->names) == 0 &&
-			strcmp(freeze->label, later->label) == 0) {
-			freeze_paint(sorter, freeze, later->at_ms);
-			*freeze = sorter->freezes[--sorter->nfreezes];
-			return true;
-		}
-	}
-	return false;
+	return order ? order : strcmp(a->label, b->label);
+}
+
+/* Paints the open freeze with the name and label of `key`, and forgets it. Returns false if its beginning was not read. */
+static bool freeze_close(struct sorter *sorter, const struct run *key, int64_t end_ms)
+{
+	struct run *const *node = tfind(key, &sorter->freezes, freeze_compare);
+
+	if (!node)
+		return false;
+	struct run *freeze = *node;
+
+	freeze_paint(sorter, freeze, end_ms);
+	tdelete(freeze, &sorter->freezes, freeze_compare);
+	free(freeze);
+	return true;
 }
 
 static void freeze_open(struct sorter *sorter, const struct run *run)
 {
-	struct run *freezes = reallocarray(sorter->freezes, sorter->nfreezes + 1, sizeof(*run));
+	struct run *freeze = malloc(sizeof(*freeze));
 
-	if (!freezes) {
+	if (freeze)
+		*freeze = *run;
+	if (!freeze || !tsearch(freeze, &sorter->freezes, freeze_compare)) {
 		sorter->failed = true;
-		return;
+		free(freeze);
 	}
-	sorter->freezes = freezes;
-	freezes[sorter->nfreezes++] = *run;
 }
 
 static void freeze_see(struct sorter *sorter, const struct run *run)
 {
-	const bool known = freeze_close(sorter, run);
+	const bool known = freeze_close(sorter, run, run->at_ms);
 
 	if (run->state != RUN_THAWED) {
 		freeze_open(sorter, run);
@@ -215,10 +235,22 @@ static void lane_see(struct sorter *sorter, struct lane *lane, const struct run 
 	}
 }
 
-static void run_see(const char *name, const struct run *run, void *sorter)
+/* The log's first line is known before any run is seen, so the timeline moves before it has a mark. */
+static void start_settle(struct lanes *lanes)
 {
-	struct lane *lane = lane_find(sorter, name);
+	const struct coverage *log = &lanes->query.coverage;
 
+	if (lanes->starts_with_log && log->first_seq == 1)
+		lanes->from_ms =
+			MAX(lanes->from_ms, MIN(log->first_ms, lanes->to_ms - LANE_COLUMNS));
+}
+
+static void run_see(const char *name, const struct run *run, void *data)
+{
+	struct sorter *sorter = data;
+	struct lane *lane = lanes_find(sorter->lanes, name);
+
+	start_settle(sorter->lanes);
 	if (run_is_freeze(run))
 		freeze_see(sorter, run);
 	else if (lane)
@@ -227,53 +259,48 @@ static void run_see(const char *name, const struct run *run, void *sorter)
 
 /* ---- all lanes ---- */
 
-/* Only a name that several users run can have several rows. */
-static bool lanes_have(const struct lanes *lanes, const struct job_row *row)
+static int name_compare(const void *left, const void *right)
 {
-	for (size_t i = 0; row->ambiguous && i < lanes->count; i++)
-		if (strcmp(lanes->all[i].row->name, row->name) == 0)
-			return true;
-	return false;
+	return strcmp(*(const char *const *)left, *(const char *const *)right);
 }
 
-static void lanes_make(struct sorter *sorter, const struct job_rows *rows)
+/* Several users' rows of one name share a lane. Returns false without memory. */
+static bool lanes_make(struct lanes *lanes, const struct job_rows *rows)
 {
-	struct lanes *lanes = sorter->lanes;
+	const char **names = calloc(rows->count, sizeof(*names));
 
-	for (size_t i = 0; i < rows->count; i++) {
-		struct lane *lane = &lanes->all[lanes->count];
-
-		if (lanes_have(lanes, &rows->all[i]))
-			continue;
-		lane->row = &rows->all[i];
-		lane->index = i;
-		sorter->by_name[lanes->count++] = lane;
+	lanes->all = calloc(rows->count, sizeof(*lanes->all));
+	if (!names || !lanes->all) {
+		free(names);
+		return false;
 	}
-	qsort(sorter->by_name, lanes->count, sizeof(*sorter->by_name), lane_compare);
+	for (size_t i = 0; i < rows->count; i++)
+		names[i] = rows->all[i].name;
+	qsort(names, rows->count, sizeof(*names), name_compare);
+	for (size_t i = 0; i < rows->count; i++)
+		if (i == 0 || strcmp(names[i - 1], names[i]) != 0)
+			lanes->all[lanes->count++].name = names[i];
+	free(names);
+	return true;
 }
 
 int lanes_read(struct lanes *lanes, const struct mount *mount, const struct job_rows *rows)
 {
-	struct sorter sorter = {.lanes = lanes,
-		.policy = &rows->policy,
-		.by_name = calloc(rows->count, sizeof(struct lane *))};
-	int err = ENOMEM;
+	struct sorter sorter = {.lanes = lanes, .policy = &rows->policy};
 
 	assert(rows->count > 0 && lanes->from_ms < lanes->to_ms);
-	lanes->all = calloc(rows->count, sizeof(*lanes->all));
-	if (lanes->all && sorter.by_name) {
-		lanes_make(&sorter, rows);
-		lanes->query.target.mount = *mount;
-		lanes->query.see = run_see;
-		lanes->query.data = &sorter;
-		err = stats_query_run(&lanes->query);
-		lanes->query.data = NULL;
-		tally_finish(&lanes->query.tally);
-	}
-	for (size_t i = 0; i < sorter.nfreezes; i++)
-		freeze_paint(&sorter, &sorter.freezes[i], lanes->to_ms);
-	free(sorter.freezes);
-	free(sorter.by_name);
+	if (!lanes_make(lanes, rows))
+		return ENOMEM;
+	lanes->query.target.mount = *mount;
+	lanes->query.see = run_see;
+	lanes->query.data = &sorter;
+	const int err = stats_query_run(&lanes->query);
+
+	lanes->query.data = NULL;
+	tally_finish(&lanes->query.tally);
+	start_settle(lanes);
+	while (sorter.freezes) /* a node begins with its key */
+		freeze_close(&sorter, *(struct run **)sorter.freezes, lanes->to_ms);
 	return sorter.failed ? ENOMEM : err;
 }
 

@@ -29,8 +29,7 @@ struct runner {
 };
 
 struct lane {
-	const struct job_row *row; /* the first one of its name */
-	size_t index;              /* of that row */
+	const char *name;
 
 	/* Within the timeline. */
 	uint8_t marks[LANE_COLUMNS];       /* a bit for each enum mark */
@@ -48,14 +47,18 @@ struct lane {
 
 struct lanes {
 	int64_t from_ms, to_ms; /* the timeline, since 1970 */
-	struct lane *all;       /* in the order of the rows */
+	bool starts_with_log; /* the timeline of a new mount begins later, with the log's first line */
+	struct lane *all;     /* in the order of their names */
 	size_t count;
 	struct stats_query query; /* has the log's coverage */
 };
 
-/* Fills in lanes that have only their two times set. `rows` is not empty. Returns 0 or an errno.
+/* Fills in lanes that have only their first three members set. `rows` is not empty. Returns 0 or an errno.
  * The lanes last until the process ends. */
 int lanes_read(struct lanes *lanes, const struct mount *mount, const struct job_rows *rows);
+
+/* Returns the lane of a name, or NULL. */
+struct lane *lanes_find(const struct lanes *lanes, const char *name);
 
 /* Returns true if a job has become slower. Sets the median of its last successes, and that of all. */
 bool lane_is_slower(const struct lane *lane, int64_t *now_ms, int64_t *usual_ms);

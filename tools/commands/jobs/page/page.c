@@ -149,13 +149,11 @@ static void edition_put(struct markup *markup, const struct edition *edition)
 	if (edition->failure)
 		MARKUP(markup, "notice", {"text", edition->failure});
 	freezes_put(markup, page->rows->freezes);
-	cards_put(&cards, "trouble", 0, counts.trouble);
+	cards_put(&cards, counts.trouble);
 	if (json_object(sample->status, "cluster"))
 		hosts_put(markup, json_object(sample->status, "cluster"));
-	if (edition->lanes)
-		chart_put(markup, edition->lanes, edition->lane_bytes);
-	cards_put(
-		&cards, counts.trouble > 0 ? "others" : "jobs", counts.trouble, page->rows->count);
+	if (page->rows->count > 0)
+		chart_put(markup, page->rows, edition->lanes, edition->lane_bytes);
 	if (sample->current && page->rows->count == 0)
 		MARKUP(markup, "empty", {"lokt", advice_lokt()});
 	if (page->more > 0)
@@ -183,7 +181,7 @@ static char *page_write(const struct page *page, const struct lanes *lanes)
 		edition.brief = true;
 		size = edition_size(&edition);
 	}
-	edition.lane_bytes = (PAGE_BYTES - MIN(size, PAGE_BYTES)) / lanes->count;
+	edition.lane_bytes = (PAGE_BYTES - MIN(size, PAGE_BYTES)) / page->rows->count;
 	struct markup markup = {.out = open_memstream(&text, &size)};
 
 	if (!markup.out)
@@ -226,6 +224,7 @@ static char *writer_run(const void *data)
 	lanes.to_ms = record_time_ms(page->sample->status, "now");
 	lanes.from_ms = page->since_ms ? *page->since_ms : lanes.to_ms - DAY_MS;
 	lanes.from_ms = MIN(lanes.from_ms, lanes.to_ms - LANE_COLUMNS);
+	lanes.starts_with_log = !page->since_ms;
 	errno = lanes_read(&lanes, &mount, page->rows);
 	return errno ? NULL : page_write(page, &lanes);
 }

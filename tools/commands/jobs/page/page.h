@@ -1,7 +1,7 @@
 /* lokt jobs --html: the board as one web page. Start reading the page here.
  *
- * cards.h prints the rows. lanes.h sorts the log into a lane for each name, and chart.h draws those. All of them print the
- * parts of page.html through markup.h. */
+ * cards.h prints the jobs in trouble. lanes.h sorts the log into a lane for each name, and chart.h prints a row with its
+ * lane for each job. All of them print the parts of page.html through markup.h. */
 #ifndef TOOLS_PAGE_PAGE_H
 #define TOOLS_PAGE_PAGE_H
 
@@ -13,7 +13,7 @@ struct page {
 	const struct sample *sample; /* without records if the mount is down */
 	const struct job_rows *rows; /* those to show */
 	size_t more;                 /* the number of rows that only --all shows */
-	const int64_t *since_ms;     /* where the timeline begins, since 1970; NULL: a day ago */
+	const int64_t *since_ms;     /* where the timeline begins, since 1970; NULL: the default */
 };
 
 /* Prints a whole page in any case. Returns false if the mount is down or cut off, or its log cannot be read. The page

@@ -5,7 +5,7 @@
 #include <time.h>
 
 #define TICKS 8
-#define MARGIN 30 /* thousandths at each end of the axis, where a label has no room */
+#define MARGIN 80 /* thousandths at each end of the axis, where a label has no room */
 #define MINUTE 60
 #define HOUR (60 * MINUTE)
 #define DAY (24 * HOUR)
