@@ -35,6 +35,7 @@ struct engine *engine_create(void)
 	tree_init(&engine->paused, claim_compare_thread);
 	tree_init(&engine->denials, denial_compare);
 	tree_init(&engine->users, user_compare);
+	tree_init(&engine->wide_by_key, freeze_compare);
 	list_init(&engine->dirty);
 	list_init(&engine->ending.holds);
 	for (int i = 0; i < LOOKS; i++)

@@ -16,6 +16,11 @@ static int key_compare(const struct freeze_key *a, const struct freeze_key *b)
 	return order ? order : strcmp(a->label, b->label);
 }
 
+int freeze_compare(const void *key, const struct tree_node *node)
+{
+	return key_compare(key, &container_of(node, struct freeze, by_key)->key);
+}
+
 static bool key_is_wide(const struct freeze_key *key)
 {
 	return strcmp(key->name, FREEZE_ALL) == 0 ||
@@ -61,6 +66,8 @@ struct freeze *freeze_get(struct engine *engine, const struct freeze_key *key)
 		return NULL;
 	}
 	timer_init(&freeze->timer);
+	if (!freeze->lock)
+		tree_insert(&engine->wide_by_key, key, &freeze->by_key);
 	link = link_to(engine, freeze);
 	freeze->next = *link;
 	return *link = freeze;
@@ -73,6 +80,8 @@ void freeze_remove(struct engine *engine, struct freeze *freeze)
 	freeze_touch(engine, freeze);
 	timer_set(&engine->thaws, &freeze->timer, NEVER);
 	*link_to(engine, freeze) = freeze->next;
+	if (!lock)
+		tree_remove(&engine->wide_by_key, &freeze->by_key);
 	free(freeze);
 	if (lock)
 		lock_put(engine, lock);
@@ -106,6 +115,37 @@ bool freeze_covers(const struct engine *engine, const struct freeze *freeze, con
 	return strcmp(freeze->key.name, name) == 0;
 }
 
+/* Returns the first wide freeze whose name is not below the first `len` bytes of `text`, or NULL. */
+static const struct freeze *wide_from(const struct engine *engine, const char *text, size_t len)
+{
+	struct freeze_key key = {0};
+
+	memcpy(key.name, text, len);
+	const struct tree_node *node = tree_from(&engine->wide_by_key, &key);
+
+	return node ? container_of(node, struct freeze, by_key) : NULL;
+}
+
+/* Returns the next wide freeze that may cover a name, after one on a prefix that does not. A '*' sorts before each byte of a name,
+ * so any later prefix of the name has one more of its bytes than this freeze has. FREEZE_ALL sorts among the prefixes. */
+static const struct freeze *wide_skip(
+	const struct engine *engine, const struct freeze *freeze, const char *name)
+{
+	const char *pattern = freeze->key.name;
+	const struct freeze *next = NULL;
+	size_t len = 0;
+
+	if (pattern_matches(pattern, name))
+		return freeze->next;
+	while (pattern[len] == name[len])
+		len++;
+	if (strcmp(pattern, name) < 0)
+		next = wide_from(engine, name, len + 1);
+	if (strcmp(pattern, FREEZE_ALL) < 0 && (!next || strcmp(next->key.name, FREEZE_ALL) > 0))
+		return wide_from(engine, FREEZE_ALL, strlen(FREEZE_ALL));
+	return next;
+}
+
 const struct freeze *freeze_next(
 	const struct engine *engine, const char *name, const struct freeze *freeze)
 {
@@ -119,7 +159,7 @@ const struct freeze *freeze_next(
 	if (lock || !freeze)
 		next = engine->wide;
 	while (next && !wide_covers(engine, next, name))
-		next = next->next;
+		next = wide_skip(engine, next, name);
 	return next;
 }
 

@@ -10,9 +10,10 @@
 struct actor;
 
 struct freeze {
-	struct timer timer;  /* engine::thaws */
-	struct freeze *next; /* in lock::freeze or engine::wide, sorted by name and label */
-	struct lock *lock;   /* NULL: it is on a prefix, or on everything */
+	struct timer timer;      /* engine::thaws */
+	struct freeze *next;     /* in lock::freeze or engine::wide, sorted by name and label */
+	struct tree_node by_key; /* engine::wide_by_key, if it has no lock */
+	struct lock *lock;       /* NULL: it is on a prefix, or on everything */
 	struct freeze_key key;
 	bool spares;  /* it leaves out the names of other teams, see governors_agree() */
 	uint32_t uid; /* of who set it last */
@@ -24,6 +25,9 @@ struct freeze {
 	char owner[OWNER_MAX + 1];
 	char reason[DETAIL_MAX + 1]; /* as its owner wrote it; "" for none */
 };
+
+/* The order of engine::wide_by_key. `key` is a struct freeze_key. */
+int freeze_compare(const void *key, const struct tree_node *node);
 
 /* Returns the freeze with exactly this key, or NULL. */
 struct freeze *freeze_find(const struct engine *engine, const struct freeze_key *key);

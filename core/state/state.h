@@ -50,6 +50,7 @@ struct engine {
 	struct node *spare_node;    /* owned, from node_reserve(); or NULL */
 	struct dentry *spare_entry; /* likewise */
 	struct freeze *wide;        /* the first freeze on a prefix or on everything; owned */
+	struct tree wide_by_key;    /* the same freezes, see freeze::by_key */
 	uint32_t passes;            /* claims with claim::has_pass */
 	struct now now;             /* of the last event */
 	uint64_t next_token, token_limit;

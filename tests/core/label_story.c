@@ -2,6 +2,8 @@
 #include <string.h>
 
 #include "core/base/timer.h"
+#include "core/state/freeze.h"
+#include "core/state/state.h"
 #include "core/view/obstacle.h"
 #include "harness/declared_deed.h"
 
@@ -320,6 +322,43 @@ static void a_refusal_names_the_one_that_ends_last(void)
 	world_destroy(w);
 }
 
+/* freeze_next() skips ahead, and must find what a look at each freeze finds, in the same order. */
+static void search_check(const struct engine *engine)
+{
+	static const char *const names[] = {"0", "00", "1x", "9", "a", "a-", "ab", "abc", "abd",
+		"ac", "b", "ba", "z", "a*", "ab*", "run/a", FREEZE_ALL};
+
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		const struct freeze *found = freeze_next(engine, names[i], NULL);
+
+		for (const struct freeze *each = engine->wide; each; each = each->next) {
+			if (!freeze_covers(engine, each, names[i]))
+				continue;
+			CHECK(found == each);
+			found = freeze_next(engine, names[i], each);
+		}
+		CHECK(!found);
+	}
+}
+
+static void a_search_misses_no_prefix(void)
+{
+	static const char *const keys[] = {"0*", "abc*", "b*", "1*", "aa*", "ab*@label=x", "a-*",
+		"@all@label=x", "ab*", "run*", "00*", "a*", "@all", "ba*"};
+	const size_t count = sizeof(keys) / sizeof(keys[0]);
+	struct world *w = world_create();
+
+	for (size_t i = 0; i < count; i++) {
+		CHECK(got(w, freezes(w, "root", keys[i], "1h"), OK));
+		search_check(w->engine);
+	}
+	for (size_t i = 0; i < count; i++) {
+		CHECK(got(w, unfreezes(w, "root", keys[i]), OK));
+		search_check(w->engine);
+	}
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -336,6 +375,7 @@ int main(void)
 		{"listings have each key", listings_have_each_key},
 		{"a refusal names the one that ends last", a_refusal_names_the_one_that_ends_last},
 		{"an undo spares again", an_undo_spares_again},
+		{"a search misses no prefix", a_search_misses_no_prefix},
 	};
 
 	return CHECK_RUN(cases);
