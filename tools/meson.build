@@ -10,7 +10,7 @@ lokt_sources = files(
   'client/boot.c', 'client/caller.c', 'client/children.c', 'client/cluster.c', 'client/declared.c',
   'client/freeze.c', 'client/history.c', 'client/hold.c', 'client/job_command.c', 'client/keeper.c',
   'client/label.c', 'client/lease.c', 'client/mount.c', 'client/mounts.c', 'client/name.c', 'client/own_point.c',
-  'client/place.c', 'client/policy.c', 'client/records.c',
+  'client/place.c', 'client/policy.c', 'client/records.c', 'client/stems.c',
   'client/process.c', 'client/remount.c', 'client/request.c', 'client/rights.c', 'client/saved.c', 'client/seal.c', 'client/setup.c',
   'client/target.c', 'client/timed_call.c', 'client/vacancy.c', 'client/view.c',
   'commands/acquire.c', 'commands/audit.c', 'commands/exists.c', 'commands/freeze.c',

@@ -6,11 +6,30 @@
 #include "base/json.h"
 #include "freeze.h"
 
+static const cJSON *declared_first(const struct policy *policy)
+{
+	return cJSON_GetArrayItem(cJSON_GetObjectItemCaseSensitive(policy->records, "declared"), 0);
+}
+
+void policy_index(struct policy *policy)
+{
+	stems_make(&policy->declared, declared_first(policy));
+	stems_make(&policy->freezes, freezes_next(policy->status, NULL));
+}
+
+void policy_finish(struct policy *policy)
+{
+	stems_finish(&policy->declared);
+	stems_finish(&policy->freezes);
+}
+
 const cJSON *policy_declared(const struct policy *policy, const char *name)
 {
+	struct candidate each = candidate_first(&policy->declared, declared_first(policy), name);
 	const cJSON *longest = NULL;
 
-	json_each(declared, policy->records, "declared") {
+	for (; each.item; each = candidate_next(each)) {
+		const cJSON *declared = each.item;
 		const char *pattern = json_text(declared, "name");
 		const size_t len = strcspn(pattern, "*");
 
@@ -48,20 +67,36 @@ bool policy_touches(const struct policy *policy, const cJSON *freeze, const char
 		policy_reaches(policy, name, json_true(freeze, "spares"), pattern);
 }
 
+static struct candidate freeze_first(const struct policy *policy, const char *name)
+{
+	return candidate_first(&policy->freezes, freezes_next(policy->status, NULL), name);
+}
+
+static bool freeze_applies(const struct policy *policy, const cJSON *freeze, const char *name)
+{
+	return policy_reaches(policy, json_text(freeze, "name"), json_true(freeze, "spares"), name);
+}
+
 const cJSON *policy_freeze_next(const struct policy *policy, const char *name, const cJSON *freeze)
 {
-	while ((freeze = freezes_next(policy->status, freeze)))
-		if (policy_reaches(
-			    policy, json_text(freeze, "name"), json_true(freeze, "spares"), name))
-			break;
-	return freeze;
+	bool passed = !freeze;
+
+	for (struct candidate each = freeze_first(policy, name); each.item;
+		each = candidate_next(each)) {
+		if (passed && freeze_applies(policy, each.item, name))
+			return each.item;
+		passed |= each.item == freeze;
+	}
+	return NULL;
 }
 
 const cJSON *policy_freeze(const struct policy *policy, const char *name)
 {
 	const cJSON *last = NULL;
 
-	for (const cJSON *each = NULL; (each = policy_freeze_next(policy, name, each));)
-		last = freeze_later(last, each);
+	for (struct candidate each = freeze_first(policy, name); each.item;
+		each = candidate_next(each))
+		if (freeze_applies(policy, each.item, name))
+			last = freeze_later(last, each.item);
 	return last;
 }

@@ -9,11 +9,20 @@
 
 #include <cjson/cJSON.h>
 
-/* It owns nothing. Either file may be NULL. */
+#include "stems.h"
+
+/* Either file may be NULL. The rest begins as zeros. */
 struct policy {
 	const cJSON *records; /* jobs.json */
 	const cJSON *status;  /* status.json */
+	struct stems declared, freezes;
 };
+
+/* Makes the answers below quick, for a caller with many names. Call policy_finish() afterwards. */
+void policy_index(struct policy *policy);
+
+/* Frees the indexes. */
+void policy_finish(struct policy *policy);
 
 /* Returns the declaration that governs a name or covers a prefix: its own, or else that of its longest prefix, or NULL. */
 const cJSON *policy_declared(const struct policy *policy, const char *name);

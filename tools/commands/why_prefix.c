@@ -89,7 +89,7 @@ int prefix_explain(const struct mount *mount, const char *pattern, bool json)
 	if (!all)
 		return refusal_say(mount, DEED_READ, "status", errno, 0);
 	cJSON *records = records_read(mount, NULL);
-	const struct policy policy = {records, all};
+	const struct policy policy = {.records = records, .status = all};
 	struct reasons reasons = {.name = pattern, .status = status_make(&policy, pattern)};
 	const int code = json_is(reasons.status, "state", "free") ? CODE_OK : CODE_HELD;
 	struct advice advice = {0};

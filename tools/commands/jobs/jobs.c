@@ -187,8 +187,9 @@ static bool patterns_confirm(const struct question *question, const struct job_r
 	return found;
 }
 
-static bool row_is_asked(const struct question *question, const struct job_row *row)
+static bool row_is_asked(const struct job_row *row, const void *context)
 {
+	const struct question *question = context;
 	bool asked = question->count == 0;
 
 	for (int i = 0; !asked && i < question->count; i++)
@@ -216,9 +217,8 @@ static size_t rows_select(const struct question *question, struct job_rows *rows
 	const bool all = question->all || question->count > 0;
 	size_t kept = 0, more = 0;
 
+	job_rows_select(rows, row_is_asked, question);
 	for (const struct job_row *row = rows->all; row < rows->all + rows->count; row++) {
-		if (!row_is_asked(question, row))
-			continue;
 		if (all || job_row_is_current(row) ||
 			(question->since && job_row_ran_since(row, question->since_ms)))
 			rows->all[kept++] = *row;

@@ -158,10 +158,9 @@ bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *sta
 	const size_t most = (size_t)json_count(records, "jobs") +
 		(size_t)json_count(records, "declared") + (size_t)json_count(status, "locks") + 1;
 	const cJSON *record = cJSON_GetArrayItem(cJSON_GetObjectItem(records, "jobs"), 0);
-	const int64_t now_ms = record_time_ms(records, "now");
 
-	*rows = (struct job_rows){
-		.all = calloc(most, sizeof(*rows->all)), .policy = {records, status}};
+	*rows = (struct job_rows){.all = calloc(most, sizeof(*rows->all)),
+		.policy = {.records = records, .status = status}};
 	if (!rows->all)
 		return false;
 	while (record)
@@ -175,6 +174,20 @@ bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *sta
 	if (*json_text(status, "name"))
 		lock_add(rows, sorted, status);
 	assert(rows->count <= most);
+	return true;
+}
+
+void job_rows_select(struct job_rows *rows,
+	bool (*wanted)(const struct job_row *row, const void *context), const void *context)
+{
+	const int64_t now_ms = record_time_ms(rows->policy.records, "now");
+	size_t kept = 0;
+
+	for (size_t i = 0; i < rows->count; i++)
+		if (wanted(&rows->all[i], context))
+			rows->all[kept++] = rows->all[i];
+	rows->count = kept;
+	policy_index(&rows->policy);
 	for (struct job_row *row = rows->all; row < rows->all + rows->count; row++) {
 		row->declared = policy_declared(&rows->policy, row->name);
 		if (!row->lock.json)
@@ -182,12 +195,12 @@ bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *sta
 		row->now_ms = now_ms;
 	}
 	qsort(rows->all, rows->count, sizeof(*rows->all), row_compare);
-	return true;
 }
 
 void job_rows_finish(struct job_rows *rows)
 {
 	free(rows->all);
+	policy_finish(&rows->policy);
 	cJSON_Delete(rows->freezes);
 	*rows = (struct job_rows){0};
 }

@@ -52,6 +52,11 @@ struct job_rows {
  * outlive the rows. Returns false without memory. Call job_rows_finish() in either case. */
 bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *status);
 
+/* Keeps the rows that are `wanted`, sorts them, and gives them their declaration, freeze and time. Call it once, before the
+ * rows are shown. */
+void job_rows_select(struct job_rows *rows,
+	bool (*wanted)(const struct job_row *row, const void *context), const void *context);
+
 void job_rows_finish(struct job_rows *rows);
 
 /* Returns true if the name is watched, in use, frozen or declared by itself, or ran in the last day. */

@@ -14,6 +14,18 @@
 #include "explain/reasons.h"
 #include "words.h"
 
+struct search {
+	bool (*passes)(const char *name, const char *filter);
+	const char *filter;
+};
+
+static bool row_is_wanted(const struct job_row *row, const void *context)
+{
+	const struct search *search = context;
+
+	return row->trouble && search->passes(row->name, search->filter);
+}
+
 static bool records_have_trouble(const cJSON *records)
 {
 	json_each(record, records, "jobs")
@@ -26,16 +38,10 @@ void trouble_find(struct trouble *trouble, const cJSON *status,
 	bool (*passes)(const char *name, const char *filter), const char *filter)
 {
 	struct job_rows *rows = &trouble->rows;
-	size_t kept = 0;
 
 	job_rows_finish(rows);
-	if (!records_have_trouble(trouble->records) ||
-		!job_rows_make(rows, trouble->records, status))
-		return;
-	for (size_t i = 0; i < rows->count && rows->all[i].trouble; i++)
-		if (passes(rows->all[i].name, filter))
-			rows->all[kept++] = rows->all[i];
-	rows->count = kept;
+	if (records_have_trouble(trouble->records) && job_rows_make(rows, trouble->records, status))
+		job_rows_select(rows, row_is_wanted, &(struct search){passes, filter});
 }
 
 void trouble_finish(struct trouble *trouble)
