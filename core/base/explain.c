@@ -2,7 +2,6 @@
 #include "explain.h"
 
 #include <string.h>
-#include <sys/param.h>
 
 #include "err.h"
 #include "option.h"
@@ -16,7 +15,8 @@ void text_plain(struct text *text, const char *data, size_t len)
 		char letter[5] = ""; /* `data` has no NUL that would stop the decoder */
 		const char *end = letter;
 
-		memcpy(letter, data + at, MIN(len - at, sizeof(letter) - 1));
+		for (size_t i = 0; i < sizeof(letter) - 1 && at + i < len; i++)
+			letter[i] = data[at + i];
 		const int32_t code = utf8_next(&end);
 
 		if ((code >= ' ' && code < 0x7f) || letter_is_safe(code))
