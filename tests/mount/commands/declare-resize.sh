@@ -9,7 +9,7 @@ export LOKT_MOUNT=$M PATH=${LOKT%/*}:$PATH
 code 0 declare gpu --everyone --slots 2
 hold holder gpu@slots=2,take=2
 queue waiter gpu@slots=2
-queue patient gpu@slots=2,wait
+queue patient gpu@slots=2,frozen=wait
 code 2 declare gpu --slots 4
 empty=$(sed -n 's/.*to empty gpu, run: //p' said) thaw=$(sed -n 's/.*and run: //p' said)
 sh -c "$empty" >/dev/null 2>&1 &
