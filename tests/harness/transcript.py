@@ -27,6 +27,7 @@ STAND_IN = '#!/bin/sh\necho "$0" >>"$RAN"\n[ -z "$GATE" ] || read -r _ <"$GATE"\
 INTERPRETERS = {"sh": "bash -c", "crontab": "sh -c", "python": "python3 -c", "js": "node -e"}
 MASKS = [
     (r"pid \d+", "pid N"),
+    (r"--token \d+", "--token N"),
     (r"uid \d+ on \S+", "uid N on HOST"),
     (r"(\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d(\.\d+Z)?", "TIME"),
     (r"(?<=for )(\d+) min$", r"\1-min"),  # the command line gave this duration

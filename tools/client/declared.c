@@ -12,6 +12,7 @@
 #include "base/output.h"
 #include "base/user.h"
 #include "mount.h"
+#include "process.h"
 #include "request.h"
 #include "rights.h"
 
@@ -93,6 +94,12 @@ bool declared_admits_account(const cJSON *declared, uid_t uid)
 		return true;
 	return declared_mode(declared) &
 		(is_member(uid, (gid_t)json_int(declared, "gid", 0)) ? S_IWGRP : S_IWOTH);
+}
+
+bool declared_admits_process(const cJSON *declared, int64_t pid)
+{
+	return declared_mode(declared) &
+		(process_in_group(pid, json_int(declared, "gid", 0)) ? S_IWGRP : S_IWOTH);
 }
 
 void declared_description(

@@ -31,6 +31,9 @@ struct who declared_owner_clause(const cJSON *declared);
  * for the process that asks, whose groups may be others. */
 bool declared_admits_account(const cJSON *declared, uid_t uid);
 
+/* Returns true if the groups of a running process let it take them. */
+bool declared_admits_process(const cJSON *declared, int64_t pid);
+
 /* Reads its description as one line that is safe to print. Writes "" if there is none, or the caller may not read it. */
 void declared_description(
 	char out[DESCRIPTION_TEXT], const struct mount *mount, const cJSON *declared);

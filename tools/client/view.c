@@ -50,12 +50,14 @@ struct freeze_view freeze_of(const cJSON *freeze)
 
 struct lock_view lock_of(const cJSON *status)
 {
+	const cJSON *holder = json_object(status, "holder");
+	const cJSON *first = cJSON_GetArrayItem(cJSON_GetObjectItem(status, "holders"), 0);
 	struct lock_view lock = {.json = status,
 		.cooldown = json_object(status, "cooldown"),
 		.declared = json_object(status, "declared"),
 		.name = json_text(status, "name"),
 		.state = json_text(status, "state"),
-		.holder = party_of(json_object(status, "holder")),
+		.holder = party_of(holder ? holder : first),
 		.freeze = freeze_of(freezes_last(status, NULL)),
 		.holders = json_count(status, "holders"),
 		.waiters = json_count(status, "waiters"),

@@ -1,6 +1,6 @@
 /* The users whom a change of declared/ has shut out. See report.h.
  *
- * This is only a hint. The daemon asks for the groups of a process, and it alone knows the group of admins. */
+ * This is only a hint. The daemon answers only for the process that asks, and it alone knows the group of admins. */
 #include <inttypes.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -11,6 +11,7 @@
 #include "client/freeze.h"
 #include "client/declared.h"
 #include "client/history.h"
+#include "client/keeper.h"
 #include "client/mount.h"
 #include "client/policy.h"
 #include "core/base/spec.h"
@@ -30,6 +31,15 @@ static bool may_take(const cJSON *jobs, const char *name, uid_t uid)
 		policy_declared(&(struct policy){.records = jobs}, name), uid);
 }
 
+/* A container or a service may have a group that its user's account lacks. */
+static bool process_keeps(const struct search *search, const char *name, const cJSON *item)
+{
+	const cJSON *declared = policy_declared(&(struct policy){.records = search->after}, name);
+	const int64_t pid = keeper_local(item);
+
+	return pid > 0 && declared_admits_process(declared, pid);
+}
+
 /* Returns true if the user of an item loses the right to a name, and says so the first time. */
 static bool user_check(struct search *search, const char *name, const cJSON *item)
 {
@@ -39,10 +49,12 @@ static bool user_check(struct search *search, const char *name, const cJSON *ite
 	if (uid == 0 || uid == search->mount_uid || strpbrk(name, "/@"))
 		return false;
 	snprintf(key, sizeof(key), "%u %s", uid, name);
+	const bool keeps = process_keeps(search, name, item);
+
 	if (cJSON_GetObjectItemCaseSensitive(search->verdicts, key))
-		return json_true(search->verdicts, key);
-	const bool loses =
-		!may_take(search->after, name, uid) && may_take(search->before, name, uid);
+		return !keeps && json_true(search->verdicts, key);
+	const bool loses = !keeps && !may_take(search->after, name, uid) &&
+		may_take(search->before, name, uid);
 
 	cJSON_AddBoolToObject(search->verdicts, key, loses);
 	user_spell(user, uid);
