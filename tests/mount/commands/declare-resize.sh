@@ -12,11 +12,11 @@ queue waiter gpu@slots=2
 queue patient gpu@slots=2,frozen=wait
 code 2 declare gpu --slots 4
 empty=$(sed -n 's/.*to empty gpu, run: //p' said) thaw=$(sed -n 's/.*and run: //p' said)
-sh -c "$empty" >/dev/null 2>&1 &
+sh -c "$empty" >steps 2>&1 &
 steps=$!
 refused "$waiter" EBUSY
 let_go "$holder"
-check "the pool has no holder" wait $steps
+wait $steps || fail "the steps fail: $(<steps)"
 
 # A waiter that outlasts the freeze is named.
 code 2 declare gpu --slots 4
