@@ -75,9 +75,9 @@ before=$(memory)
 gather $crowd x $((first + crowd))
 each=$((($(memory) - before) * 1024 / crowd))
 echo "a waiter costs $each bytes"
-# Its claim takes 272 bytes, libfuse's request 144, its hold 80, and the shared memory 64. Whole pages add up to 2 for each
+# Its claim takes 288 bytes, libfuse's request 144, its hold 80, and the shared memory 64. Whole pages add up to 2 for each
 # region that grows. Any of these allocations grows in steps of 16.
-grep -q __asan_init "$LOKTFS" || [ $each -lt 572 ] || fail "a waiter costs $each bytes"
+grep -q __asan_init "$LOKTFS" || [ $each -lt 588 ] || fail "a waiter costs $each bytes"
 let_go "$first_holder"
 wait $first_gathered || fail "the first crowd: $(cat "$T/crowd.z")"
 same "no thread is parked but the one that inspects processes" 2 "$(threads)"
