@@ -37,10 +37,11 @@ before)
 	;;
 jobs)
 	need etcd etcdctl python3
-	prints speed/records --limit 16 --log 1 --rounds 1
+	prints speed/records --limit 16 --size 100 --log 1 --rounds 1
 	rows 2 '^\| (typical|longest) \|( [0-9,.]+ \|){7}'
 	rows 6 '^\| [^|]+, (ms|KiB) \|( [0-9,.]+ \|){3}'
-	rows 3 '^\| `lokt [^|]+` \|( [0-9,.]+ \|){2}'
+	rows 3 '^\| `lokt [^|]+` \|( [0-9,.]+ \|){2}$'
+	rows 6 '^\| `[^|]+` \|( [0-9,.]+ \|){2} [0-9.]+ times \|$'
 	;;
 cluster)
 	need etcd etcdctl
