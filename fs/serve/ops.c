@@ -179,11 +179,6 @@ static void op_create(
 		lease_file_open(daemon, req, name, 0, fi);
 		return;
 	}
-	if (err == OK && parent == INODE_JOBS) {
-		refuse(req, ENOENT,
-			&(struct asked){.deed = DEED_OPEN, .dir = INODE_JOBS, .name = name});
-		return;
-	}
 	if (parent != INODE_FREEZES) {
 		refuse(req, err == OK || err == ERR_ABSENT ? EPERM : errno_of(err),
 			&(struct asked){

@@ -313,7 +313,10 @@ static void permission_write(const struct refusal *refusal, struct text *text)
 
 	if (known)
 		text_put(text, "; ");
-	if (refusal->deed == DEED_CHANGE)
+	if (refusal->deed == DEED_CHANGE && refusal->dir == INODE_JOBS)
+		text_put(text,
+			"only the run of a job makes a file here; list jobs/ for their names");
+	else if (refusal->deed == DEED_CHANGE)
 		text_put(text,
 			"files here cannot be made, changed, renamed or removed; "
 			"open locks/NAME to take a lock");

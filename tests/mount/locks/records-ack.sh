@@ -6,8 +6,8 @@
 lokt_start
 run backup@overdue=1h 'exit 3'
 
-expect 'open ENOENT' "open:wr+creat+trunc:$M/jobs/other"
-expect 'open ENOENT' "open:wr+creat+trunc:$M/jobs/backup@uid=$((EUID + 1))"
+expect 'open EPERM' "open:wr+creat+trunc:$M/jobs/other"
+expect 'open EPERM' "open:wr+creat+trunc:$M/jobs/backup@uid=$((EUID + 1))"
 expect 'open EINVAL' "open:wr:$M/jobs/backup@uid=me"
 echo ok >"$M/jobs/backup" && fail "another text is accepted"
 check "why names the command" grep -q "write ack" "$M/why"
