@@ -9,6 +9,7 @@
 #	$S    the state directory in it                 $L    $M/locks
 #	$LOKTFS $LOKT $TRY $CROWD                       the programs of the build
 #	$D    the server's process id, after lokt_start
+#	$HOME an empty folder in $T
 #	$MANUAL   the reader of the manual pages; its first lines say how to call it
 #
 # and the functions below, which ./index lists. Whatever way it ends, its processes are killed (its own process
@@ -157,6 +158,8 @@ L=$M/locks
 # shellcheck disable=SC2034 # for the scripts
 lib_self=$(realpath "$0")
 cd "$T" || exit 1
+export HOME=$T/.home # guard keeps the last lines of a failed job there
+mkdir -p "$HOME"
 # The harness of a test inside a test (a script that starts scripts) is its own again.
 unset LOKT_TEST_DIR
 

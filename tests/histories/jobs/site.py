@@ -113,7 +113,7 @@ class Site:
     def environment(self, host: str) -> dict[str, str]:
         return {**os.environ, **PROGRAMS, "PATH": f"{self.programs}:{PROGRAMS['PATH']}", "JOBS": str(JOBS), "TTL": str(self.ttl),
                 "GRACE": f"{max(5000, 800 * self.ttl)}ms", "POLL": "0.125" if self.lab else "0.05",  # a cluster commits each poll
-                "LOKT_MOUNT": self.mounts[host].path, "RUN": self.run(host),
+                "LOKT_MOUNT": self.mounts[host].path, "RUN": self.run(host), "HOME": str(self.directory),
                 "WATCH": f"--overdue-after {WATCH_MS}ms" if self.has_records else ""}
 
     def adopt_successor(self, host: str) -> None:
