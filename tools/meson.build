@@ -18,6 +18,7 @@ lokt_sources = files(
   'commands/overdue.c', 'commands/private.c', 'commands/reason.c', 'commands/requeue.c', 'commands/since.c',
   'commands/status.c', 'commands/status_table.c', 'commands/unlock.c', 'commands/verify.c', 'commands/why.c',
   'commands/why_prefix.c',
+  'client/kept.c', 'commands/guard/last_lines.c', 'commands/guard/tail.c', 'commands/why_output.c',
   'commands/declare/declare.c', 'commands/declare/file.c', 'commands/declare/list.c', 'commands/declare/losers.c',
   'commands/declare/resize.c',
   'commands/doctor/daemon.c', 'commands/doctor/doctor.c', 'commands/doctor/etcd.c', 'commands/doctor/hidden.c',

@@ -11,6 +11,7 @@
 #include "commands/guard/child.h"
 #include "commands/guard/reenter.h"
 #include "commands/guard/report.h"
+#include "commands/guard/tail.h"
 #include "commands/guard/warden_log.h"
 #include "explain/refusal.h"
 #include "world.h"
@@ -107,5 +108,14 @@ void mount_blindness_say(const struct mount *mount)
 }
 
 void inheritance_drop(void)
+{
+}
+
+int64_t tail_size(void)
+{
+	return -1;
+}
+
+void tail_keep(const struct duty *duty, struct tail tail)
 {
 }

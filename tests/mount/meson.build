@@ -3,11 +3,11 @@
 mount_both = ['churn', 'contention', 'crash', 'crowd', 'disk-damage', 'fifo', 'file-locks-points', 'files-points', 'hold',
   'holder-dies', 'older', 'start-limits', 'storm', 'survive', 'survive-aimed', 'survive-points', 'twin', 'upgrade', 'waits-in-a-batch']
 # These run in the released build only.
-mount_once = ['advice-roles', 'alerts', 'boot', 'boot-early', 'busy', 'cluster-example', 'cluster-leases', 'cluster-manual', 'cluster-mosaic', 'cluster-records-mixed', 'cluster-sight', 'completion', 'fstab', 'guard-compare', 'guide', 'guide-jobs', 'guide-others', 'guide-truth', 'hardened-unit', 'idioms', 'install', 'late-disk', 'manual', 'mosaic',
+mount_once = ['advice-roles', 'alerts', 'boot', 'boot-early', 'busy', 'cluster-example', 'cluster-leases', 'cluster-manual', 'cluster-mosaic', 'cluster-records-mixed', 'cluster-sight', 'completion', 'cron-and-timers', 'fstab', 'guard-compare', 'guide', 'guide-jobs', 'guide-others', 'guide-truth', 'hardened-unit', 'idioms', 'install', 'late-disk', 'manual', 'mosaic',
   'mosaic-private', 'mosaic-records', 'mosaic-scale', 'mosaic-scenes', 'mosaic-screen', 'mosaic-verify', 'notify', 'own-unit', 'package', 'readme', 'root-install', 'services', 'spellings',
   'unit', 'unit-edited', 'unit-stop', 'unstable', 'upgrade-odd', 'upgrade-unfit', 'week']
 # Only tools/test --all runs these.
-mount_extra = ['advice-roles', 'boot', 'boot-early', 'busy', 'cluster-manual', 'cluster-records-mixed', 'cluster-renewal', 'guard-compare', 'hardened-unit', 'late-disk', 'mosaic-scale', 'mosaic-scenes', 'own-unit', 'package', 'readme', 'root-install', 'services', 'unit-edited', 'unit-stop', 'unstable', 'upgrade-unfit', 'week']
+mount_extra = ['advice-roles', 'boot', 'boot-early', 'busy', 'cluster-manual', 'cluster-records-mixed', 'cluster-renewal', 'cron-and-timers', 'guard-compare', 'hardened-unit', 'late-disk', 'mosaic-scale', 'mosaic-scenes', 'own-unit', 'package', 'readme', 'root-install', 'services', 'unit-edited', 'unit-stop', 'unstable', 'upgrade-unfit', 'week']
 # CI leaves these to the long runs of a release, since each builds a release before the last one.
 mount_release = ['cluster-records-mixed', 'upgrade-unfit', 'week']
 # The long tests start first.

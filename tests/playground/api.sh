@@ -136,6 +136,8 @@ $(yes "2 POST $locks/take | | {\"name\":\"b\",\"seconds\":600} | 202 |" | head -
 0 GET $locks | | | 200... | len(json["locks"][0]["waiters"]) == 63
 EOF
 jobs=$(status b '.holder.pid, .waiters[].pid')
+# Without a HOME, lokt why would show visitors the last lines in the account's home folder.
+check "its commands have no home" grep -qzx HOME=/nonexistent "/proc/${jobs%%$'\n'*}/environ"
 
 reason="it's \$HOME; \`date\`"
 line=$(jq -n --arg reason "$reason" '{name: "c", seconds: 600.5, $reason}' | curl -sf --json @- "${URLS[0]}$locks/freeze" | jq -r .command)

@@ -40,7 +40,7 @@ bool host_is_remote(const cJSON *item)
 	return cJSON_IsFalse(cJSON_GetObjectItemCaseSensitive(item, "local"));
 }
 
-static bool is_own_name(const cJSON *cluster, const char *name)
+bool cluster_is_own_name(const cJSON *cluster, const char *name)
 {
 	json_each(host, cluster, "hosts")
 		if (json_true(host, "self") && json_is(host, "name", name))
@@ -52,7 +52,7 @@ static bool is_own_name(const cJSON *cluster, const char *name)
 bool host_is_other(const struct mount *mount, const cJSON *item)
 {
 	cJSON *cluster = host_is_remote(item) ? cluster_read(mount) : NULL;
-	const bool other = cluster && !is_own_name(cluster, json_text(item, "host"));
+	const bool other = cluster && !cluster_is_own_name(cluster, json_text(item, "host"));
 
 	cJSON_Delete(cluster);
 	return other;

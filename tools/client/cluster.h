@@ -24,6 +24,9 @@ bool host_is_remote(const cJSON *item);
 /* Returns true if the host of such an item has another name than this one. */
 bool host_is_other(const struct mount *mount, const cJSON *item);
 
+/* Returns true if this host has that name. */
+bool cluster_is_own_name(const cJSON *cluster, const char *name);
+
 /* Returns the object "cluster" of status.json, which the caller deletes. Returns NULL if there is none. */
 cJSON *cluster_read(const struct mount *mount);
 

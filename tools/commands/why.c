@@ -27,6 +27,7 @@
 #include "client/remount.h"
 #include "jobs/print.h"
 #include "jobs/trouble.h"
+#include "why_output.h"
 #include "why_prefix.h"
 
 /* The mount's status with what else is known: "denials", "ended", "trouble" and "advice". */
@@ -95,7 +96,11 @@ static void text_print(const struct target *target, const struct reasons *reason
 	if (*target->link)
 		prose("%s is a symbolic link to %s\n", target->link, target->name);
 	trouble_print(trouble);
+	if (reasons->trouble)
+		why_output_print(&target->mount, reasons, trouble->records);
 	reasons_print(reasons);
+	if (!reasons->trouble) /* as after an acknowledgement */
+		why_output_print(&target->mount, reasons, trouble->records);
 	namesake_print(target, "run");
 	namesake_print(target, "files");
 	advice_print(advice);

@@ -17,6 +17,14 @@ check "its outcome is logged" wait_until 5 happened '.name == "tests" and .exit 
 check "a job renews by name" "${sandbox[@]}" "$LOKT" guard named --ttl 1m -- "$LOKT" renew named --ttl 1h
 same "denials" 0 "$(count '.event == "deny"')"
 
+# A failure keeps its last lines if the home folder is writable, and says nothing if not.
+for home in "$T/work" "$HOME"; do
+	HOME=$home "${sandbox[@]}" "$LOKT" guard watched --overdue-after 1h -- sh -c 'echo broken; exit 7' >work/log 2>&1
+	same "a watched failure" "7 broken" "$? $(<work/log)"
+	HOME=$home "${sandbox[@]}" "$LOKT" why watched | grep -c '| broken' >>shown
+done
+same "the lines with each home" "1 0" "$(xargs <shown)"
+
 code 0 lock leased 1h
 code 0 freeze frozen 1h
 for line in "lock lease 1m" "unlock leased" "unlock --force leased" "freeze db 1h" "unfreeze frozen" export; do

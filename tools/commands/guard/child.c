@@ -86,8 +86,6 @@ void inheritance_drop(void)
 
 	dup2(null, STDIN_FILENO);
 	dup2(null, STDOUT_FILENO);
-	if (fstat(STDERR_FILENO, &messages) < 0 || !S_ISREG(messages.st_mode))
-		dup2(null, STDERR_FILENO);
 	while (folder && (entry = readdir(folder))) {
 		const int fd = (int)strtol(entry->d_name, NULL, 10);
 
@@ -96,6 +94,8 @@ void inheritance_drop(void)
 	}
 	if (folder)
 		closedir(folder);
+	if (fstat(STDERR_FILENO, &messages) < 0 || !S_ISREG(messages.st_mode))
+		dup2(null, STDERR_FILENO);
 	close(null);
 	if (chdir("/") < 0)
 		say("cannot change to /: %s", strerror(errno));

@@ -24,6 +24,7 @@
 #include "report.h"
 #include "client/request.h"
 #include "client/timed_call.h"
+#include "tail.h"
 #include "warden.h"
 
 #define STUCK_MS 500 /* a warden that takes longer to close its descriptor waits for the daemon */
@@ -330,6 +331,7 @@ int supervise_run(struct duty *duty)
 	static struct watchdog watchdog;
 	static struct supervisor supervisor;
 	struct report end = {0};
+	struct tail tail = {.from = tail_size()};
 	struct launch launch;
 	bool parted = true;
 	int err;
@@ -345,10 +347,13 @@ int supervise_run(struct duty *duty)
 		return CODE_ERROR;
 	}
 	duty->replicated = watchdog.cluster && !duty->reentered;
-	if (command_await(&supervisor, &end))
-		parted = warden_part(&supervisor, end.stays, watchdog.cluster);
-	else
+	const bool reported = command_await(&supervisor, &end);
+
+	if (!reported)
 		end = (struct report){.kind = REPORT_ENDED, .code = job_take_over(&supervisor)};
+	tail.to = tail_size(); /* before the release, so the next run has not written yet */
+	if (reported)
+		parted = warden_part(&supervisor, end.stays, watchdog.cluster);
 	if (duty->replicated)
 		release_await(&supervisor, parted);
 	if (end.unstarted)
@@ -359,6 +364,8 @@ int supervise_run(struct duty *duty)
 		release_confirm(&supervisor, &watchdog, end.outcome);
 	else if (!hangs) /* else any further call to the mount would hang too */
 		duty_finish(duty);
+	if (end.code != CODE_OK && !hangs && !duty->reentered)
+		tail_keep(duty, tail);
 	/* A shell ends its script after Ctrl-C only if its child has died of SIGINT. It continues after the exit code 130. */
 	if (end.interrupted)
 		signal_suffer(SIGINT);

@@ -86,7 +86,8 @@ cJSON *job_describe(const struct web_options *options, const char *const argv[])
 /* Returns 0 or an errno. */
 static int spawn(struct job *job, const struct web_options *options, const char *const argv[])
 {
-	char mount[PATH_MAX + 16], owner[32], *environment[] = {mount, owner, NULL, NULL};
+	char home[] = "HOME=/nonexistent"; /* so `lokt why` shows no visitor a job's output */
+	char mount[PATH_MAX + 16], owner[32], *environment[] = {mount, owner, home, NULL, NULL};
 	posix_spawn_file_actions_t files;
 	posix_spawnattr_t attributes;
 	sigset_t none;
@@ -96,7 +97,7 @@ static int spawn(struct job *job, const struct web_options *options, const char 
 	snprintf(owner, sizeof(owner), "LOKT_OWNER=node-%d", options->node_id);
 	for (char **each = environ; *each; each++)
 		if (strncmp(*each, "PATH=", 5) == 0)
-			environment[2] = *each;
+			environment[3] = *each;
 	sigemptyset(&none);
 	posix_spawnattr_init(&attributes);
 	posix_spawnattr_setsigmask(&attributes, &none);

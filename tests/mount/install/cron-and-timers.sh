@@ -1,0 +1,68 @@
+#!/usr/bin/env bash
+# lokt why leads to the last lines of a failed job under Debian's cron, a system timer and a user's timer.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/guest-lib.sh" || exit 1
+
+need cron
+guest_make
+guest_install
+check "a user" chroot "$G" useradd -m ada
+install -D /dev/null "$G/var/lib/systemd/linger/ada"
+install -D "$LOKT" "$G/home/ada/.local/bin/lokt"
+mkdir -p "$G/var/log/journal" # only then does a user have a journal to read
+guest_boot || skip "systemd-nspawn cannot boot here: $(tail -n 1 "$T/daemon.log")"
+check "the mount" inside systemctl start loktfs@mnt-lokt
+uid=$(inside id -u ada)
+
+# by USER SCRIPT
+by() {
+	inside setpriv --reuid "$1" --regid "$1" --clear-groups env XDG_RUNTIME_DIR="/run/user/$uid" sh -ec "$2"
+}
+
+why_says() {
+	by "$1" "lokt why $2" >said 2>&1
+	grep -qF -- "$3" said
+}
+
+# explained USER NAME TEXT: waits until why tells this user that.
+explained() {
+	wait_until 10 why_says "$@" || fail "why $2 does not say '$3' but: $(<said)"
+}
+
+# ---- the README's line. Each start of cron counts as a boot, so nothing waits for a full minute ----
+cron_start() {
+	inside rm -f /run/crond.reboot
+	check "cron" inside systemd-run --unit=test-cron --collect cron -f
+}
+
+sed -nE 's/^0 3 \* \* \* (.*lokt guard backup)/@reboot \1/p' "$lib_tree/README.md" >line
+check "the README has its line" test -s line
+inside sh -c 'install -D -m 600 -o ada /dev/null /var/spool/cron/crontabs/ada && cat >/var/spool/cron/crontabs/ada' <line
+cron_start
+explained ada backup "  output  | lokt: /srv/backup.sh: command not found"
+check "the end of cron" inside systemctl stop test-cron
+
+printf '#!/bin/sh\necho "connecting to db2"\necho "$1: connection refused" >&2\nexit 3\n' | install -D /dev/stdin "$G/srv/backup.sh"
+cron_start
+explained ada backup "| : connection refused"
+told "  output  | connecting to db2"
+explained root backup "sudo -u ada lokt why backup"
+
+# ---- timers ----
+journal_has() {
+	by "$1" "$command" | tail -n 1 | grep -qF "$2: connection refused"
+}
+
+# timer USER NAME WORDS SYSTEMD-RUN-OPTION…: why says these words, and its command finds the last line of the timer's job.
+timer() {
+	check "the timer $2" by "$1" "systemd-run ${*:4} --on-active=1ms --timer-property=AccuracySec=1ms \
+		lokt guard $2 --overdue-after 26h -- /srv/backup.sh $2"
+	explained "$1" "$2" "$3"
+	command=$(grep -o 'journalctl .*' said) || fail "no command: $(<said)"
+	wait_until 5 journal_has "$1" "$2" || fail "$command finds: $(by "$1" "$command" 2>&1)"
+}
+
+timer root system "went to the journal"
+timer root homeless "may be in the journal" --property=ProtectHome=yes
+wait_until 20 inside systemctl -q is-active "user@$uid" || skip "the guest starts no systemd for a user"
+timer ada personal "went to the journal" --user

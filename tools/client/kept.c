@@ -1,0 +1,116 @@
+/* See kept.h. A file has a line with the token, the start and the sink, a line with the file's name, and the run's lines. */
+#include "kept.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <pwd.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#include "base/system.h"
+#include "mount.h"
+
+#define KEPT_BYTES 4096
+
+_Static_assert(64 + KEPT_FILE + KEPT_TEXT <= KEPT_BYTES, "the manual promises this size");
+
+/* Returns the home folder, or NULL unless it belongs to the caller. After `sudo -E` it is another user's. */
+static const char *home_find(void)
+{
+	const char *home = getenv("HOME");
+	struct stat st;
+
+	if (!home || !*home) {
+		const struct passwd *user = getpwuid(geteuid());
+
+		home = user ? user->pw_dir : "";
+	}
+	return *home == '/' && stat(home, &st) == 0 && st.st_uid == geteuid() ? home : NULL;
+}
+
+/* FNV-1a. */
+static uint64_t hash_add(uint64_t hash, const char *text)
+{
+	for (; *text; text++)
+		hash = (hash ^ (unsigned char)*text) * 0x100000001b3;
+	return hash;
+}
+
+/* Writes the path of a name's file. Hosts may share a home, and links may lead to a mount. Returns false if there is none. */
+static bool path_make(char path[PATH_MAX], const struct mount *mount, const char *name)
+{
+	const char *home = home_find();
+	char root[PATH_MAX];
+	struct utsname host;
+
+	if (!home || uname(&host) < 0 || !realpath(mount->root, root))
+		return false;
+	const uint64_t place = hash_add(hash_add(0xcbf29ce484222325, host.nodename), root);
+
+	return snprintf(path, PATH_MAX, "%s/.cache/lokt/%s@%016" PRIx64, home, name, place) <
+		PATH_MAX;
+}
+
+void kept_write(const struct kept *kept, const struct mount *mount, const char *name)
+{
+	char path[PATH_MAX], folder[PATH_MAX];
+
+	if (!path_make(path, mount, name))
+		return;
+	snprintf(folder, sizeof(folder), "%.*s", (int)(strrchr(path, '/') - path), path);
+	folder_make(folder, 0700);
+	unlink(path);
+	const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+
+	if (fd < 0)
+		return;
+	if (dprintf(fd, "%" PRIu64 " %" PRId64 " %c\n%s\n%s", kept->token, kept->start_ms,
+		    (char)kept->sink, kept->file, kept->lines) < 0)
+		unlink(path);
+	close(fd);
+}
+
+char *kept_read(const struct mount *mount, const char *name)
+{
+	char path[PATH_MAX], text[KEPT_BYTES];
+	struct stat st;
+	ssize_t len = 0;
+
+	if (!path_make(path, mount, name))
+		return NULL;
+	const int fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+
+	if (fd < 0)
+		return NULL;
+	if (fstat(fd, &st) == 0 && S_ISREG(st.st_mode) && st.st_uid == geteuid())
+		len = read(fd, text, sizeof(text));
+	close(fd);
+	return len > 0 ? strndup(text, (size_t)len) : NULL;
+}
+
+bool kept_parse(struct kept *kept, const char *text)
+{
+	const char *file = strchr(text, '\n'), *lines = file ? strchr(file + 1, '\n') : NULL;
+	char sink;
+
+	if (!lines ||
+		sscanf(text, "%" SCNu64 " %" SCNd64 " %c", &kept->token, &kept->start_ms, &sink) !=
+			3)
+		return false;
+	kept->sink = (enum sink)sink;
+	snprintf(kept->file, sizeof(kept->file), "%.*s", (int)(lines - file - 1), file + 1);
+	snprintf(kept->lines, sizeof(kept->lines), "%s", lines + 1);
+	return true;
+}
+
+void kept_remove(const struct mount *mount, const char *name)
+{
+	char path[PATH_MAX];
+
+	if (path_make(path, mount, name))
+		unlink(path);
+}
