@@ -21,8 +21,8 @@ bool terms_explain(const char *text, size_t len, struct text *why);
 /* The same for freeze_key_parse(), if the text is no path. */
 bool freeze_key_explain(const char *text, struct text *why);
 
-/* Appends bytes of a stranger's for a line that people read: a character that is not safe for a terminal becomes '?',
- * and so does invalid UTF-8. See letter_is_safe(). */
+/* Appends untrusted bytes to a line that people read. Invalid UTF-8 and each character that is not safe for a terminal become
+ * '?'. See letter_is_safe(). */
 void text_plain(struct text *text, const char *data, size_t len);
 
 #endif

@@ -1,5 +1,5 @@
 /* How `lokt guard` marks a request as a run that will report its outcome. If such a hold ends without one, its job is in
- * trouble. The mark needs no further request and keeps the path. Users include <fcntl.h>. */
+ * trouble. The mark needs no further request and does not change the path. A file that uses it must include <fcntl.h>. */
 #ifndef CORE_GUARD_FLAGS_H
 #define CORE_GUARD_FLAGS_H
 

@@ -111,7 +111,7 @@ static bool holds(const struct engine *engine, const char *name, const struct ac
 	return false;
 }
 
-/* An admin's prefix may cover names that the owner of its declaration does not govern. */
+/* The owner of a declaration may not lift an admin's freeze of a prefix if that also covers narrower declarations. */
 bool freeze_may_lift(
 	const struct engine *engine, const struct freeze *freeze, const struct actor *who)
 {
@@ -215,7 +215,7 @@ void freeze_set(struct engine *engine, const struct event *event, struct effects
 		refuse(engine, event, key.name, fx);
 }
 
-/* Adds the line that ends a freeze. While jobs are watched, it has what rules/watch.h needs to know of the freeze. */
+/* Adds the line that ends a freeze. If any job is watched, the line also describes the freeze, for rules/watch.h. */
 static struct record *end_record(const struct engine *engine, const struct freeze *freeze,
 	enum record_kind kind, struct effects *fx)
 {

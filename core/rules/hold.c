@@ -190,7 +190,7 @@ void hold_renew_name(struct engine *engine, const struct event *event, struct ef
 			lock && lock->holding ? ERR_PERMISSION : ERR_ABSENT);
 }
 
-/* Does what engine_renewable() does. With `leases` it accepts those too. */
+/* Does what engine_renewable() does. If `leases` is true, it also accepts a lease. */
 static enum err grant_find(
 	const struct claim *claim, const struct actor *who, bool leases, uint64_t *id)
 {

@@ -13,7 +13,7 @@ void job_ack(struct engine *engine, const struct event *event, struct effects *f
 /* Applies an EVENT_FORGET, and answers it. */
 void job_forget(struct engine *engine, const struct event *event, struct effects *fx);
 
-/* Apply the lines of those two. */
+/* Apply a RECORD_ACK and a RECORD_JOB_FORGET. */
 void ack_note(struct engine *engine, const struct record *record);
 void forget_note(struct engine *engine, const struct record *record);
 

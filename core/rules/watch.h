@@ -11,8 +11,8 @@ struct job;
 /* Logs the watch that a request asks for, if that changes anything. The line is owed if the log cannot take it. */
 void watch_ask(struct engine *engine, const struct event *event, struct effects *fx);
 
-/* Logs a watch from another mount. A job that has one keeps its time, and gets only the trouble that is news to it.
- * Returns OK, ERR_INVALID or ERR_LIMIT. */
+/* Logs an imported watch. A job that is already watched keeps its time. It gets the imported trouble unless it has that
+ * trouble already or has succeeded since. Returns OK, ERR_INVALID or ERR_LIMIT. */
 enum err watch_import(struct engine *engine, const struct record *record, struct effects *fx);
 
 /* Returns true if a RECORD_WATCH is valid. */

@@ -212,7 +212,7 @@ const struct member record_members[] = {
 		.optional = true},
 	{KEY("job_uid"), .type = TYPE_USER, .offset = AT(job_user),
 		.kinds = BIT(RECORD_ACK) | BIT(RECORD_JOB_FORGET), .optional = true},
-	/* A job has this member further on, where earlier versions save it. */
+	/* A saved job has its own "failures" later in this table, in the position where earlier versions write it. */
 	{KEY("failures"), .type = TYPE_U32, .offset = AT(past.failures), .kinds = BIT(RECORD_WATCH),
 		.optional = true},
 	{KEY("failed_ts"), .type = TYPE_TIME, .offset = AT(past.failed_ms), .kinds = WATCH,

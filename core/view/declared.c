@@ -5,7 +5,7 @@
 #include "core/state/state.h"
 #include "reader.h"
 
-/* The member is missing under older rules, where a freeze spares every other declaration. */
+/* Writes the member "team". It is left out before version 6 of the rules, where a freeze spares every other declaration. */
 static void team_write(
 	const struct engine *engine, const struct declaration *declaration, struct text *text)
 {

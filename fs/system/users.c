@@ -154,7 +154,8 @@ const char *user_name(uint32_t uid)
 	return *account->name ? account->name : account->number;
 }
 
-/* Root's name needs no directory. Its label 0 is one that a job has chosen, such as the first worker of a pool. */
+/* Root has no aliases, since its name does not depend on the user database. If root uses the label "0", a job has chosen it,
+ * such as the first worker of a pool. */
 const char *user_alias(uint32_t uid, unsigned index)
 {
 	const struct account *account = account_find(uid);

@@ -159,7 +159,8 @@ static int renew_send(const struct mount *mount, const char text[RENEWAL_SIZE])
 	return err;
 }
 
-/* Sends an outcome to the file renew, after `prefix`. Only a grant whose pid is known can be told from another log's. */
+/* Writes an outcome to the file renew, with `prefix` before it. If the hold's pid is known, it first checks that the token
+ * still names this hold, since a new log can reuse tokens. */
 static int outcome_send(const struct hold *hold, const struct mount *mount, const char *name,
 	const char *prefix, uint32_t outcome)
 {

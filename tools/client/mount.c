@@ -326,7 +326,8 @@ char *mount_why(const struct mount *mount)
 	return text;
 }
 
-/* The line is "FOLDER/NAME: reason". One about an earlier request has words before the folder. */
+/* The line has the form "FOLDER/NAME: reason". A line about an earlier request has other words before FOLDER, and so does not
+ * match. */
 const char *mount_reason(const struct mount *mount, const char *file)
 {
 	char *line = mount_why(mount);

@@ -43,7 +43,8 @@ static void begin_say(const char *name, const struct request *request, bool leas
 	say("to end the watch: %s jobs --forget %s", advice_lokt(), name);
 }
 
-/* The user may take the name for a mere lock, and hide the watched job's failure with another command. */
+/* Warns that this run counts for a watched job. The user may think that the name is only a lock, and the success of another
+ * command would hide the job's failure. */
 static void counts_say(const char *name, int64_t old_ms, int64_t new_ms)
 {
 	char old[DURATION_TEXT], new[DURATION_TEXT];
@@ -56,7 +57,8 @@ static void counts_say(const char *name, int64_t old_ms, int64_t new_ms)
 		name);
 }
 
-/* An M after a shorter unit than a month, or in ISO 8601, has only one meaning. */
+/* Returns true if the flag has an M that could mean minutes or months. It is clear after weeks, days or hours, and in ISO
+ * 8601. */
 static bool unit_is_ambiguous(void)
 {
 	const char *unit = strpbrk(overdue_text, "MPpWwDdHh");

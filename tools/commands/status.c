@@ -64,7 +64,7 @@ static const char *manner_text(const struct party *holder)
 		", ", manner, str_if(*numbers, "slot%s %s", str_plural(holder->take), numbers));
 }
 
-/* Returns how it holds, by which grant, and who and where it is. */
+/* Returns a holder's mode, token, uid and host, the names of its group, and the process that has inherited the hold. */
 static const char *grant_text(const struct party *holder)
 {
 	return str_join(", ", manner_text(holder),

@@ -42,7 +42,7 @@ void advice_add(struct advice *advice, const char *does, const char *format, ...
 	free(plain);
 }
 
-/* Returns the words before an effect on what belongs to another user. */
+/* Returns the prefix for advice that affects another user's hold, freeze or cooldown. It names the role that allows the command. */
 static const char *capacity_text(enum role role)
 {
 	if (role == ROLE_ADMIN)
@@ -187,7 +187,8 @@ void advice_add_thaw(struct advice *advice, const struct reasons *reasons, const
 		ask_advise(advice, foreign, "to lift the freeze");
 }
 
-/* For a lock that nobody holds: the same command would break the hold of that run too. */
+/* Advises how to clear a cooldown. Call it only for a free lock, since the command would also break a hold with the cooldown's
+ * token. */
 static void cooldown_advise(
 	struct advice *advice, const struct reasons *reasons, const cJSON *cooldown)
 {
@@ -274,7 +275,8 @@ void advice_find(struct advice *advice, const struct reasons *reasons)
 			declared_owner_clause(lock.declared).text + strlen(","));
 }
 
-/* Files follow the rules of a disk, which know no admins. Their folder is usually sticky. */
+/* Returns true if the caller may remove the file. Ordinary file permissions apply, so admins= does not count. It assumes a
+ * sticky folder. */
 static bool may_remove(const struct reasons *reasons, const char *path)
 {
 	const char *folder = str("%.*s", (int)(strrchr(path, '/') - path), path);

@@ -10,7 +10,7 @@ struct reasons;
 
 #define ADVICE_MAX 32 /* each freeze has a line */
 
-/* Its texts are strings of base/str.h, because a command that is cut may do harm. */
+/* The texts are strings of base/str.h, which have no length limit. A truncated command could do harm. */
 struct advice {
 	struct {
 		const char *command; /* quoted for a shell */
@@ -31,7 +31,8 @@ void advice_find_file(struct advice *advice, const struct reasons *reasons, cons
  * unless it is NULL. */
 void advice_add_thaw(struct advice *advice, const struct reasons *reasons, const char *word);
 
-/* Adds a line: `does`, which must last as long, the command from the format. Without room the line is left out. */
+/* Adds a line of advice. `format` makes the command, and `does` describes its effect. `does` is not copied, so it must outlive
+ * `advice`. The line is dropped if `advice` is full. */
 void advice_add(struct advice *advice, const char *does, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 

@@ -14,8 +14,8 @@ cJSON *leases_status(const struct mount *mount, const char *names);
 /* Returns true if the holders of a lock are shared or have slots. */
 bool status_is_pool(const cJSON *status);
 
-/* Returns the text after "NAME is …" for a lock that others hold: "held by ada (…): not yours". `deed` follows those words,
- * and then a hint if only the label differs. It is a string of base/str.h. */
+/* Returns the text after "NAME is" for a lock that others hold: "held by ada (…): not yours". It appends `deed`, and then a
+ * hint if only the label differs. The text is a string of base/str.h. */
 const char *foreign_text(const struct mount *mount, const cJSON *status, const char *deed);
 
 /* The daemon compares labels byte by byte. If `label` has two spellings and the caller has a lease on `names` under one of

@@ -136,8 +136,8 @@ static const char *shortage_text(const struct lock_view *lock, uint64_t take)
 		"%" PRId64 " free is too few for --take %" PRIu64, left, take);
 }
 
-/* Returns the last of the freezes that stop a request. The request lacks the right to its `ignore` if it was refused as frozen,
- * or if it waits for a name that nothing else keeps from it. */
+/* Returns the freeze that stops a request and ends last, or NULL. That may be the freeze that the request asks to ignore, if
+ * the request was refused as frozen or has nothing else to wait for. Its user then lacks the right to ignore it. */
 static const cJSON *freeze_blame(
 	const struct lock_view *lock, const struct request *request, int err)
 {

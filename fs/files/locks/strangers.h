@@ -8,7 +8,8 @@
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/request.h"
 
-/* Notes a request that lacks the right as it goes to the engine. It may wait all the same, for example after a restart. */
+/* Notes a request that is sent to the engine although its user lacks the right. The engine may still queue it, for example
+ * after a restart. */
 void stranger_note(struct daemon *daemon, struct request *request);
 
 /* Returns when strangers_check() is due (CLOCK_MONOTONIC, ns), or NEVER. */

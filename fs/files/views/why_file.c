@@ -417,7 +417,8 @@ static bool import_write(const struct refusal *refusal, struct text *text)
 	return true;
 }
 
-/* After a write, refusal::said has the host in place of the command. */
+/* Writes which host is too old. refusal::said holds that host's name, even for a refused write, where it usually holds the
+ * command. */
 static void old_host_write(const struct refusal *refusal, struct text *text)
 {
 	text_put(text, "host ");

@@ -15,8 +15,8 @@ void declared_print(const struct mount *mount, const cJSON *jobs, const char *pa
 /* Names the recent users whom a change has shut out, and what they still hold. Also names what it takes out of a freeze. */
 void losers_say(const struct mount *mount, const cJSON *before, const cJSON *after);
 
-/* Gives the steps that empty each name whose use keeps a declaration from getting the size `slots`. That is 0 if a wider
- * declaration is to give the size. */
+/* Prints the steps that drain each lock whose users block the change to the size `slots`. `slots` is 0 if the size is to come
+ * from a wider declaration. */
 void resize_say(const struct mount *mount, const char *pattern, uint32_t slots);
 
 #endif

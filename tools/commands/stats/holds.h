@@ -4,7 +4,7 @@
 
 #include "run.h"
 
-/* It begins as zeros. */
+/* Initialize it with zeros. */
 struct holds {
 	void *tree; /* for tsearch(3) */
 };
