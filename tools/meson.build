@@ -37,7 +37,7 @@ lokt_sources = files(
   'commands/mount/own_systemd.c', 'commands/mount/own_unit.c', 'commands/mount/service.c',
   'commands/mount/unit_file.c', 'commands/mount/unmount.c',
   'commands/move/archive.c', 'commands/move/archive_check.c', 'commands/move/archive_parse.c', 'commands/move/archive_read.c', 'commands/move/archive_write.c',
-  'commands/move/conflict.c', 'commands/move/declarations.c', 'commands/move/export.c', 'commands/move/import.c', 'commands/move/limits.c',
+  'commands/move/conflict.c', 'commands/move/declarations.c', 'commands/move/export.c', 'commands/move/import.c', 'commands/move/item.c', 'commands/move/limits.c',
   'commands/move/site.c', 'commands/move/tree.c', 'commands/move/tree_put.c',
   'commands/stats/axis.c', 'commands/stats/cell.c', 'commands/stats/figures.c', 'commands/stats/holds.c', 'commands/stats/line.c',
   'commands/stats/object.c', 'commands/stats/present.c', 'commands/stats/run.c', 'commands/stats/histogram.c',
