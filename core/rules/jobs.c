@@ -71,7 +71,7 @@ static void success_add(struct job *job, int64_t now_ms)
 	past->success_ms = now_ms;
 	past->failures = past->acked_uid = past->respite_uid = 0;
 	past->failed_ms = past->due_ms = past->acked_ms = past->stopped_ms = past->respite_ms = 0;
-	job->changed_ms = 0;
+	job->changed_ms = past->ran_out_ms = 0;
 }
 
 /* Adds the success of a command that ended longer ago than the watch's time. It ends nothing that has happened since. */

@@ -53,7 +53,7 @@ static struct job_past trouble_news(
 		news.failed_ms = said->failed_ms;
 	}
 	if (!overdue && said->due_ms - (int64_t)record->overdue_ms >= success_ms) {
-		news.due_ms = moment_earlier(said->due_ms, record->wall_ms - 1);
+		news.due_ms = said->due_ms;
 		news.stopped_ms = said->stopped_ms;
 	}
 	if (!failed && !overdue && (news.failed_ms || news.due_ms)) {
@@ -110,13 +110,13 @@ static void verdict_keep(const struct engine *engine, struct job *job, int64_t n
 	struct job_past *past = &job->past;
 
 	if (job_is_overdue(engine, job, now_ms, 0))
-		past->due_ms = moment_earlier(job_due(engine, job, now_ms, 0), now_ms - 1);
+		past->due_ms = job_due(engine, job, now_ms, 0);
 	if (!job_is_within(job, past->acked_ms, now_ms))
 		past->acked_ms = past->acked_uid = 0;
 	if (!job_is_within(job, past->stopped_ms, now_ms))
 		past->stopped_ms = 0;
 	if (!job_is_within(job, past->respite_ms, now_ms))
-		past->respite_ms = past->respite_uid = 0;
+		past->respite_ms = past->ran_out_ms = past->respite_uid = 0;
 }
 
 void watch_set(struct engine *engine, struct job *job, uint64_t overdue_ms, int64_t now_ms)
@@ -156,7 +156,21 @@ void refusal_note(struct engine *engine, const struct record *denial)
 	}
 }
 
-/* Only a view knows whether the freeze's user is the mount's owner. If it is not, the time that is given here does not count. */
+/* Only a view knows whether the freeze's user is the mount's owner. If it is not, the time that is given here does not count.
+ * So it must not replace time that surely counts, and that has not run out. */
+static void respite_give(
+	const struct engine *engine, struct job *job, int64_t ran_out_ms, uint32_t uid)
+{
+	struct job_past *past = &job->past;
+
+	if (ran_out_ms == past->ran_out_ms && job_heeds(engine, job, past->respite_uid, 0) &&
+		!job_heeds(engine, job, uid, 0))
+		return;
+	past->respite_ms = past->stopped_ms;
+	past->respite_uid = uid;
+	past->ran_out_ms = ran_out_ms;
+}
+
 void thaw_note(struct engine *engine, const struct record *record)
 {
 	const uint32_t uid = record->freeze_user ? record->freeze_user - 1 : record->uid;
@@ -168,10 +182,9 @@ void thaw_note(struct engine *engine, const struct record *record)
 	if (record->until_wall_ms) /* a thaw is late if the daemon was away */
 		end_ms = moment_earlier(end_ms, record->until_wall_ms);
 	for (struct job *job = NULL; (job = job_after(engine, NULL, job));) {
-		if (job_was_stopped(engine, job, record->since_ms, end_ms, uid) &&
-			freeze_covers(engine, &freeze, job->name)) {
-			job->past.respite_ms = job->past.stopped_ms;
-			job->past.respite_uid = uid;
-		}
+		const int64_t ran_out_ms = job_ran_out(engine, job, record->since_ms, end_ms, uid);
+
+		if (ran_out_ms && freeze_covers(engine, &freeze, job->name))
+			respite_give(engine, job, ran_out_ms, uid);
 	}
 }

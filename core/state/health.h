@@ -36,9 +36,14 @@ int64_t job_due(
 bool job_is_overdue(
 	const struct engine *engine, const struct job *job, int64_t now_ms, uint32_t mount_uid);
 
-/* Returns true if a freeze between these moments has refused a start, and the job's time or that of its acknowledgement ran out
- * between them. */
-bool job_was_stopped(const struct engine *engine, const struct job *job, int64_t began_ms,
+/* Returns true if a freeze by this user counts for the job. Any holder may freeze a name that is not declared, and must not hide
+ * the trouble of another user's job that way. */
+bool job_heeds(
+	const struct engine *engine, const struct job *job, uint32_t uid, uint32_t mount_uid);
+
+/* Returns when the job's time or that of its acknowledgement ran out between these moments, if a freeze has refused a start
+ * between them. Otherwise it returns 0. */
+int64_t job_ran_out(const struct engine *engine, const struct job *job, int64_t began_ms,
 	int64_t end_ms, uint32_t mount_uid);
 
 #endif

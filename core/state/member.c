@@ -241,6 +241,8 @@ const struct member record_members[] = {
 		.optional = true, WORDS(reason_words)},
 	{KEY("respite_ts"), .type = TYPE_TIME, .offset = AT(past.respite_ms), .kinds = JOB,
 		.optional = true},
+	{KEY("ran_out_ts"), .type = TYPE_TIME, .offset = AT(past.ran_out_ms), .kinds = JOB,
+		.optional = true},
 	{KEY("respite_uid"), .type = TYPE_U32, .offset = AT(past.respite_uid), .kinds = JOB,
 		.optional = true},
 	{KEY("removed_ts"), .type = TYPE_TIME, .offset = AT(past.removed_ms), .kinds = JOB,

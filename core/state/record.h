@@ -207,6 +207,7 @@ struct job_past {
 	int64_t stopped_ms;   /* the last start that a freeze refused while the job did not run */
 	int64_t respite_ms;   /* such a start, if the job's time ran out during that freeze */
 	uint32_t respite_uid; /* the user of that freeze */
+	int64_t ran_out_ms;   /* the deadline that passed during it, and perhaps during others */
 	/* Of a declared watch whose file was removed: when, and its job::overdue_ms. */
 	int64_t removed_ms;
 	uint64_t former_ms;

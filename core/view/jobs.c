@@ -90,6 +90,8 @@ static void watch_write(const struct job *job, const struct health *health, stru
 	text_key_time(text, "due_ts", health->due_ms);
 	flag_write(text, "overdue", health->overdue);
 	flag_write(text, "excused", health->excused);
+	if (health->excused && job->past.stopped_ms)
+		text_key_time(text, "stopped_ts", job->past.stopped_ms);
 	if (health->acked)
 		ack_write(&job->past, text);
 	else

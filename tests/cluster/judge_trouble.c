@@ -35,7 +35,8 @@ void rules_check(struct json json)
 		const char *word;
 	} news[] = {{5, "overdue"}, {5, "returned"}, {5, "jobs\""}, {5, "job-forget"}, {6, "guard"},
 		{6, "outcome"}, {6, "\"ack"}, {6, "job_uid"}, {6, "failed_ts"}, {6, "due_ts"},
-		{6, "stopped_ts"}, {6, "respite"}, {6, "running"}, {6, "freeze_uid"}};
+		{6, "stopped_ts"}, {6, "respite"}, {6, "ran_out_ts"}, {6, "running"},
+		{6, "freeze_uid"}};
 
 	for (size_t i = 0; i < COUNT(news); i++)
 		must(rules_version(observer) >= news[i].rules ||

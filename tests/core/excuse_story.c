@@ -180,6 +180,68 @@ static void an_acknowledgement_can_run_out_in_a_freeze(void)
 	world_destroy(w);
 }
 
+/* The job's time runs out in two freezes, and the first is lifted. */
+static struct world *world_half_thawed(const char *second)
+{
+	struct world *w = world_nightly();
+	const uint64_t id = opens(w, "bob", "job");
+
+	freezes(w, second, "job", "9d");
+	closes_id(w, id);
+	freezes(w, "root", "j*", "9d");
+	is_stopped(w, 27 * HOUR);
+	unfreezes(w, "root", "j*");
+	return w;
+}
+
+static void each_of_two_freezes_gives_time(void)
+{
+	struct world *w = world_half_thawed("root");
+
+	CHECK(shows(w, "job", "\"excused\":true,\"stopped_ts\""));
+	is_stopped(w, DAY);
+	unfreezes(w, "root", "job");
+	advance(w, 25 * HOUR);
+	freezes(w, "root", "job", "1h");
+	is_stopped(w, 1);
+	CHECK(shows(w, "job", "\"overdue\":false"));
+	unfreezes(w, "root", "job");
+	advance(w, HOUR - 1);
+	CHECK(!in_trouble(w, "job"));
+	advance(w, 1);
+	CHECK(in_trouble(w, "job"));
+	world_destroy(w);
+}
+
+static void the_freeze_of_a_stranger_takes_no_time_away(void)
+{
+	struct world *w = world_half_thawed("bob");
+
+	is_stopped(w, DAY);
+	unfreezes(w, "root", "job");
+	advance(w, 2 * HOUR);
+	CHECK(!in_trouble(w, "job"));
+	advance(w, 1);
+	CHECK(in_trouble(w, "job"));
+	world_destroy(w);
+}
+
+static void a_success_in_the_future_earns_no_time(void)
+{
+	struct world *w = world_create();
+
+	wall_jumps(w, 5 * DAY);
+	runs(w, "alice", "job@overdue=26h", SUCCESS);
+	wall_jumps(w, -5 * (int64_t)DAY);
+	freezes(w, "root", "job", "2h");
+	advance(w, HOUR);
+	opens(w, "alice", "job@overdue=9d");
+	is_stopped(w, HOUR / 2);
+	unfreezes(w, "root", "job");
+	CHECK(in_trouble(w, "job"));
+	world_destroy(w);
+}
+
 static void older_rules_do_not_keep_the_beginning(void)
 {
 	struct world *w = world_nightly();
@@ -214,6 +276,10 @@ int main(void)
 			the_freeze_of_a_holder_counts_on_a_declared_name},
 		{"an acknowledgement can run out in a freeze",
 			an_acknowledgement_can_run_out_in_a_freeze},
+		{"each of two freezes gives time", each_of_two_freezes_gives_time},
+		{"the freeze of a stranger takes no time away",
+			the_freeze_of_a_stranger_takes_no_time_away},
+		{"a success in the future earns no time", a_success_in_the_future_earns_no_time},
 		{"older rules do not keep the beginning", older_rules_do_not_keep_the_beginning},
 	};
 

@@ -193,6 +193,19 @@ static void only_a_declared_watch_can_be_hidden(void)
 	world_destroy(w);
 }
 
+static void an_imported_deadline_in_the_future_earns_no_time(void)
+{
+	struct world *w = world_create();
+
+	freezes(w, "root", "job", "2h");
+	advance(w, HOUR);
+	CHECK_EQUAL(imports(w, "due_ts", 5 * DAY, false), OK);
+	CHECK(got(w, opens(w, "alice", "job"), ERR_FROZEN));
+	unfreezes(w, "root", "job");
+	CHECK(in_trouble(w, "job"));
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -210,6 +223,8 @@ int main(void)
 			an_import_reaches_a_watch_that_is_there},
 		{"an import keeps an acknowledgement", an_import_keeps_an_acknowledgement},
 		{"only a declared watch can be hidden", only_a_declared_watch_can_be_hidden},
+		{"an imported deadline in the future earns no time",
+			an_imported_deadline_in_the_future_earns_no_time},
 	};
 
 	return CHECK_RUN(cases);

@@ -222,8 +222,8 @@ static struct setback setback_of(const struct site *site, const cJSON *job)
 			last ? json_time(last, "ended_ts") : json_time(site->jobs, "now");
 	if (json_true(watch, "overdue"))
 		setback.due_ms = json_time(watch, "due_ts");
-	if (json_true(watch, "excused") && json_is(watch, "refusal", "frozen"))
-		setback.stopped_ms = json_time(watch, "refused_ts");
+	if (cJSON_HasObjectItem(watch, "stopped_ts"))
+		setback.stopped_ms = json_time(watch, "stopped_ts");
 	if (acked) {
 		setback.acked_ms = json_time(acked, "ts");
 		setback.acked_uid = (uint32_t)json_int(acked, "uid", 0);
