@@ -42,7 +42,8 @@ static bool is_lost(const struct record *end, enum hold_kind hold)
 	return end->reason == REASON_GONE || end->reason == REASON_REBOOT;
 }
 
-/* An early failure has counted before, so `early` is a success or none. */
+/* Returns the letter of a run. `early` is the outcome that was reported before the hold ended. It is a success or OUTCOME_NONE,
+ * since an early failure was counted when it was reported. */
 static char run_of(const struct record *end, enum hold_kind hold, uint32_t early)
 {
 	const uint32_t outcome = outcome_of(end);
@@ -220,7 +221,8 @@ static bool is_guarded(const struct engine *engine, const struct record *end, en
 		(engine->jobs.version_6 && hold == HOLD_LEASE && label_has_run(end->owner));
 }
 
-/* Applies the end of a hold, or its RECORD_OUTCOME. Only one of the two is its run. */
+/* Applies the end of a hold, or its RECORD_OUTCOME. A hold counts as one run: at its RECORD_OUTCOME if that reports a failure, and
+ * otherwise at its end. */
 static int run_note(struct engine *engine, const struct record *end, const struct claim *claim,
 	const char *host)
 {

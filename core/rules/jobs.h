@@ -3,7 +3,7 @@
  * The records follow from the lines of the log alone. A step only decides which lines to write. jobs_note() applies each line
  * once it is logged or owed, and again in a replay. So a line that is taken back leaves no trace in them.
  *
- *   outcome            is a run if it reports a failure. The end of that hold is then none
+ *   outcome            is a run if it reports a failure. The end of that hold then does not count as a second run
  *   the end of a hold  is a run, unless its grant was given back. It begins a record if it succeeded or is trouble
  *   watch              begins a record, or changes its watch; see watch.h for this and the next two
  *   deny               is the last refusal of a watched job, unless a cooldown caused it

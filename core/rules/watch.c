@@ -38,7 +38,8 @@ bool watch_ok(const struct record *record)
 		record->overdue_ms <= OVERDUE_MAX_MS;
 }
 
-/* Returns the part of an imported watch's trouble that is news to a job. A later success here has ended that trouble. */
+/* Returns the failure and the missed deadline of an imported watch, as far as the job's record lacks them. It leaves out trouble
+ * that a later success on this mount has ended. */
 static struct job_past trouble_news(
 	const struct engine *engine, const struct job *job, const struct record *record)
 {
@@ -104,7 +105,8 @@ void trouble_import(struct job *job, const struct record *record)
 	}
 }
 
-/* Fixes what the present time of a watch has decided, before it gets another. */
+/* Call it before a watch's overdue_ms changes. It stores a missed deadline and clears the grace periods that have expired, so that
+ * a longer overdue_ms neither ends trouble nor revives an acknowledgement. */
 static void verdict_keep(const struct engine *engine, struct job *job, int64_t now_ms)
 {
 	struct job_past *past = &job->past;
@@ -136,7 +138,8 @@ void watch_note(struct engine *engine, struct job *job, const struct record *rec
 	trouble_import(job, record);
 }
 
-/* Only an unlock, a renewal or a freeze is refused for lack of permission. A stranger's try is no news for a declared watch. */
+/* Two kinds of denial are no skipped start of the job. REASON_PERMISSION refuses only an unlock, a renewal or a freeze. And a user
+ * whom the declaration excludes does not run the job of a declared watch. */
 void refusal_note(struct engine *engine, const struct record *denial)
 {
 	const char *names = denial->names;
@@ -156,8 +159,9 @@ void refusal_note(struct engine *engine, const struct record *denial)
 	}
 }
 
-/* Only a view knows whether the freeze's user is the mount's owner. If it is not, the time that is given here does not count.
- * So it must not replace time that surely counts, and that has not run out. */
+/* Extends a job's deadline after a freeze by `uid`. Another user's freeze may count only if that user owns the mount. The rules do
+ * not know the owner, so job_health() decides that later. Such an extension must therefore not replace one for the same deadline
+ * that counts in any case. */
 static void respite_give(
 	const struct engine *engine, struct job *job, int64_t ran_out_ms, uint32_t uid)
 {

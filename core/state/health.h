@@ -6,7 +6,7 @@
 
 #include "job.h"
 
-/* Without a watch all is false. */
+/* The verdict on a job. All members are 0 or false if the job has no watch. */
 struct health {
 	int64_t due_ms; /* it is overdue after this time */
 	bool overdue;
@@ -41,8 +41,8 @@ bool job_is_overdue(
 bool job_heeds(
 	const struct engine *engine, const struct job *job, uint32_t uid, uint32_t mount_uid);
 
-/* Returns when the job's time or that of its acknowledgement ran out between these moments, if a freeze has refused a start
- * between them. Otherwise it returns 0. */
+/* Returns the deadline that the job missed during a freeze, which lasted from `began_ms` to `end_ms`. An acknowledgement postpones
+ * that deadline. Returns 0 if the deadline is outside the freeze, or if no start was refused as frozen since `began_ms`. */
 int64_t job_ran_out(const struct engine *engine, const struct job *job, int64_t began_ms,
 	int64_t end_ms, uint32_t mount_uid);
 

@@ -1,4 +1,4 @@
-/* The declarations and the wide freezes of a mount, for names that have no status of their own.
+/* A mount's declarations, and its freezes on a prefix or on @all, for names that have no status of their own.
  *
  * The status of a name in use says which declaration and which freezes govern it. The board also has idle names, and the page
  * has past freezes. They find the answer here and nowhere else. */
@@ -11,7 +11,7 @@
 
 #include "stems.h"
 
-/* Either file may be NULL. The rest begins as zeros. */
+/* The caller sets the two files and keeps owning them. Either may be NULL. The indexes begin as zeros. */
 struct policy {
 	const cJSON *records; /* jobs.json */
 	const cJSON *status;  /* status.json */

@@ -113,7 +113,7 @@ code 0 unfreeze paused
 code 2 jobs --trouble paused
 row 'paused overdue .* skipped [0-9]+[sm] ago: it was frozen'
 
-# ---- runs that fail or tell no outcome keep a job overdue ----
+# ---- runs that fail or end without an exit code keep a job overdue ----
 code 0 lock forgetful --overdue-after 2s
 still() { # NAME CAUSE COMMAND…: after the command, the job is overdue for that cause
 	"${@:3}"

@@ -39,7 +39,8 @@ static const char *clock_text(const struct job_row *row)
 		duration_coarse(start_ms - row->now_ms));
 }
 
-/* A lease that has turned the job away is rather a lock for maintenance than a run. */
+/* Returns true if the holder is a run of the job. A plain lease is not if a start of the job was refused during it: an operator has
+ * probably taken that lease to keep the job out. */
 static bool holder_is_run(const struct job_row *row, const struct party *holder)
 {
 	return !holder->lease || holder_has_grace(holder->json) ||

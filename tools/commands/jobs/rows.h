@@ -22,7 +22,7 @@ enum health {
 	HEALTH_NONE,    /* the name has no record */
 };
 
-/* One watch, or else a name. Its pointers lead into the two files. */
+/* A row of the board. Each watch has one, and so has each name without a watch. It points into jobs.json and the status. */
 struct job_row {
 	const char *name;
 	const cJSON *record;   /* of the watch, or else of the user who ran last; NULL: none */
@@ -45,7 +45,7 @@ struct job_rows {
 		all; /* trouble first, then other failures and acknowledged jobs; each part by name */
 	size_t count;
 	struct policy policy;
-	cJSON *freezes; /* an array of the wide freezes that the board shows, or NULL; owned */
+	cJSON *freezes; /* an array of the board's freezes on a prefix or @all, or NULL; owned */
 };
 
 /* Makes the rows of all names. `records` is jobs.json, and `status` is that of the mount or of one name. Both must

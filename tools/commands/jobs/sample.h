@@ -16,7 +16,8 @@ struct sample {
 };
 
 /* Finds the mount (`where`: --mount) and reads it. Returns false, after a message, if the mount is down, stuck, loading or
- * too old. A sample that is not current or `refuses` has had a message too. Call sample_finish() in either case. */
+ * too old. It also prints a message, but returns true, if `current` is false or `refuses` is true. Call sample_finish() in
+ * either case. */
 bool sample_take(struct sample *sample, const char *where);
 
 void sample_finish(struct sample *sample);

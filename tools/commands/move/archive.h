@@ -49,7 +49,7 @@ struct term {
 	bool present;               /* of an import: the mount has it already */
 };
 
-/* The optional members about a watched job that has failed or is overdue. An older lokt skips them.
+/* The trouble of a watched job that has failed or is overdue. These members are optional, and an older lokt skips them.
  * Times are since 1970, and 0 stands for none. */
 struct setback {
 	uint32_t failures, acked_uid;
@@ -85,7 +85,7 @@ struct archive {
 	struct file *files;                 /* owned; sorted by path */
 	struct watch *watches;              /* owned; sorted as by archive_sort() */
 	struct declared_file *declarations; /* owned; sorted by pattern_compare() */
-	struct watch *declared_watches;     /* owned; those of `declarations` that have a setback */
+	struct watch *declared_watches;     /* owned; those of `declarations` that are in trouble */
 	size_t n_terms, n_files, n_watches, n_declarations, n_declared_watches;
 };
 

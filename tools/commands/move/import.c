@@ -120,7 +120,7 @@ static bool terms_send(const struct site *site, const struct archive *archive)
 	return true;
 }
 
-/* The mount keeps the time of a watch that it has already, and takes only its setback. */
+/* The mount keeps the time of a watch that it has already, and takes only its trouble. */
 static bool watches_send(const struct site *site, const struct watch *watches, size_t count)
 {
 	for (size_t i = 0; i < count; i++) {

@@ -210,7 +210,8 @@ void site_terms(const struct site *site, struct archive *archive)
 	free(parts.at);
 }
 
-/* Reads what a job's record says of its trouble. After an import it has no last run, so its failure gets the present time. */
+/* Reads what a job's record says of its trouble. A failure has the time of the last run. A record that was itself imported has no
+ * runs, so its failure gets the present time. */
 static struct setback setback_of(const struct site *site, const cJSON *job)
 {
 	const cJSON *watch = json_object(job, "watch"), *acked = json_object(watch, "acked");

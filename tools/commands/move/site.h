@@ -29,7 +29,7 @@ const cJSON *site_member(const cJSON *object, const char *key);
 /* Adds the leases, cooldowns and freezes in the status to an archive. */
 void site_terms(const struct site *site, struct archive *archive);
 
-/* Adds the watches that users have set to an archive, and the declared ones with a setback. Sorts the archive. */
+/* Adds the watches that users have set to an archive, and the declared ones that are in trouble. Sorts the archive. */
 void site_watches(const struct site *site, struct archive *archive);
 
 /* Writes "1 freeze, 3 leases, 0 cooldowns and 7 files", for the items that are not skipped. Watches and declarations
