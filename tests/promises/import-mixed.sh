@@ -74,6 +74,13 @@ if release_is_before 0.5.0; then
 	release_is_early || check "the release refuses version 3" says "version 3 of the format" "$OLD/lokt" import "$sample"
 	release_is_early || same "a new lokt exports from the release" 1 "$("$LOKT" export --mount "$T/early" | jq .version)"
 fi
+if ! release_is_before 0.5.0 && release_is_before 0.6.0; then
+	jq 'del(.sha256) | (.leases, .freezes, .cooldowns, .declarations, .files) = [] |
+		.watches |= [.[0] + {name: "broken", failures: 1, failed_ts: "2026-01-01T00:00:00.000Z"}]' "$sample" >troubled
+	code 0 import troubled
+	told "the trouble of 1 failed or overdue job is left out: host early runs an older loktfs"
+	code 0 jobs --forget broken
+fi
 code 3 guard untold -- sh -c 'exit 3'
 if release_is_before 0.4.0; then
 	code 1 guard nightly --every 1h --retry 1m -- true

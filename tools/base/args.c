@@ -127,6 +127,9 @@ static void value_refuse(const struct args *args, const struct flag *flag, const
 	else if (flag->kind == FLAG_PERCENT)
 		args_refuse(args, "--%s takes a percentage from 0%% to 100%%, not '%s'", flag->name,
 			text);
+	else if (flag->kind == FLAG_NUMBER && flag->least)
+		args_refuse(args, "--%s takes a number from %llu, not '%s'", flag->name,
+			flag->least, text);
 	else if (flag->kind == FLAG_NUMBER)
 		args_refuse(args, "--%s takes a number, not '%s'", flag->name, text);
 	else

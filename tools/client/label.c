@@ -201,21 +201,29 @@ static int64_t uid_named(const char *name)
 	return known[at].uid;
 }
 
+struct who label_with_user(const char *label, int64_t uid)
+{
+	const size_t len = label_base_len(label);
+	char user[USER_TEXT] = "";
+	struct who who;
+
+	if (uid >= 0)
+		user_spell(user, uid);
+	if (uid < 0 || (strlen(user) == len && strncmp(user, label, len) == 0))
+		snprintf(who.text, sizeof(who.text), "%.128s", label);
+	else
+		snprintf(who.text, sizeof(who.text), "%s [label %.64s]", user, label);
+	return who;
+}
+
 struct who label_who(const char *label, int64_t uid)
 {
-	char base[LABEL_ROOM], user[USER_TEXT];
-	struct who who;
+	char base[LABEL_ROOM];
 
 	snprintf(base, sizeof(base), "%.*s", (int)label_base_len(label), label);
 	const int64_t named = uid >= 0 ? uid_named(base) : -1;
 
-	if (named >= 0 && named != uid) {
-		user_spell(user, uid);
-		snprintf(who.text, sizeof(who.text), "%s [label %.64s]", user, label);
-	} else {
-		snprintf(who.text, sizeof(who.text), "%.128s", label);
-	}
-	return who;
+	return label_with_user(label, named >= 0 && named != uid ? uid : -1);
 }
 
 struct who who_of(const cJSON *item)

@@ -52,6 +52,9 @@ struct who {
 	char text[160];
 };
 
+/* Returns "ada [label train]", or only the label if it is that user's name or `uid` is -1. */
+struct who label_with_user(const char *label, int64_t uid);
+
 /* Returns the label, or "ada [label root]" if it is the name of another user than `uid`. Any user can choose any label.
  * `uid` is -1 if it is not known. */
 struct who label_who(const char *label, int64_t uid);

@@ -106,7 +106,8 @@ static void text_print(const struct target *target, const struct reasons *reason
 	advice_print(advice);
 }
 
-/* The group that goes first may wait for this lock although it is free. */
+/* The first waiter may ask for several names at once, and then waits although this lock is free. Points to its other names that
+ * are not free. */
 static void group_advise(
 	struct advice *advice, const struct reasons *reasons, const struct mount *mount)
 {
@@ -140,6 +141,7 @@ static int target_explain(const struct target *target, bool json)
 		trouble.records = records_read(&target->mount, NULL);
 		trouble_find(&trouble, reasons.status, name_equals, target->name);
 		reasons.trouble = trouble.rows.count > 0;
+		reasons.job = records_find(trouble.records, target->name, reasons.caller.uid);
 		advice_find(&advice, &reasons);
 		if (*reasons.awaited)
 			advice_add(

@@ -14,6 +14,7 @@
 #include "base/json.h"
 #include "client/caller.h"
 #include "client/declared.h"
+#include "client/label.h"
 #include "base/output.h"
 #include "client/place.h"
 #include "client/process.h"
@@ -50,12 +51,27 @@ static const char *capacity_text(enum role role)
 	return role == ROLE_OWNER ? "for the declaration's owner: " : "";
 }
 
-/* Says whom to ask, and for what. */
-static void ask_advise(struct advice *advice, const cJSON *item, const char *what)
+/* Says whom to ask, and for what. The caller's own user may have the item under another label. */
+static void ask_advise(
+	struct advice *advice, const struct reasons *reasons, const cJSON *item, const char *what)
 {
 	const struct party whom = party_of(item);
 
-	advice->ask = str("ask %s%s %s", who_text(&whom), host_text(&whom), what);
+	if (caller_is_user(&reasons->caller, item))
+		advice->ask =
+			str("ask %s%s, which runs as you, %s", whom.owner, host_text(&whom), what);
+	else
+		advice->ask = str("ask %s%s %s", label_with_user(whom.owner, whom.uid).text,
+			host_text(&whom), what);
+}
+
+/* Returns the effect of a forced release. It names the user, since holds of several users may have one label. */
+static const char *break_text(const char *capacity, const cJSON *holder)
+{
+	const struct party whose = party_of(holder);
+
+	return str("%sforce-releases the hold of %s, if it is stuck", capacity,
+		label_with_user(whose.owner, whose.uid).text);
 }
 
 /* Offers to end what keeps the lock in the place of its opener, if the caller may do that: the softer way. */
@@ -147,7 +163,7 @@ static void release_advise(struct advice *advice, const struct reasons *reasons)
 	const cJSON *holder = hold_choose(reasons);
 	const bool own = caller_runs(&reasons->caller, holder);
 	const char *name = reasons->name, *capacity = own ? "" : capacity_text(reasons->role);
-	const char *does = str("%sforce-releases it, if the holder is stuck", capacity);
+	const char *does = break_text(capacity, holder);
 
 	if (lease) {
 		advice_add(advice, victims_text("releases your lease", lease, name),
@@ -158,7 +174,7 @@ static void release_advise(struct advice *advice, const struct reasons *reasons)
 	if (own)
 		does = "force-releases your own hold, if its process is stuck";
 	else
-		ask_advise(advice, holder, "to release it");
+		ask_advise(advice, reasons, holder, "to release it");
 	if (!own && reasons->role < ROLE_OWNER)
 		return;
 	if (!keepers_are_mixed(reasons->status))
@@ -175,16 +191,16 @@ void advice_add_thaw(struct advice *advice, const struct reasons *reasons, const
 		const bool path = word && spelling_is_path(json_text(freeze, "name"));
 		const char *does = "lifts your freeze";
 
-		if (!own) {
-			foreign = freeze_later(foreign, freeze);
+		if (!own)
 			does = str("%slifts another user's freeze", capacity_text(reasons->role));
-		}
 		if (rights_to_freeze(&reasons->caller, reasons->role, freeze) == FREEZE_LIFT)
 			advice_add(advice, does, "lokt unfreeze %s",
 				path ? word : freeze_operands(freeze));
+		else if (!own)
+			foreign = freeze_later(foreign, freeze);
 	}
 	if (foreign)
-		ask_advise(advice, foreign, "to lift the freeze");
+		ask_advise(advice, reasons, foreign, "to lift the freeze");
 }
 
 /* Advises how to clear a cooldown. Call it only for a free lock, since the command would also break a hold with the cooldown's
@@ -199,7 +215,7 @@ static void cooldown_advise(
 			str("%sclears another user's cooldown", capacity_text(reasons->role)),
 			reasons->name, cooldown);
 	else
-		ask_advise(advice, cooldown, "to clear the cooldown");
+		ask_advise(advice, reasons, cooldown, "to clear the cooldown");
 }
 
 static void lost_advise(struct advice *advice, const struct lock_view *lock)
@@ -219,14 +235,24 @@ static const char *pass_find(const struct reasons *reasons, const struct lock_vi
 	return lock->freeze.label;
 }
 
+/* Returns a warning if the caller's run would count for a watch, since any command that succeeds would then hide a failure. */
+static const char *watch_clause(const cJSON *job)
+{
+	if (!json_object(job, "watch"))
+		return "";
+	if (json_true(job, "trouble"))
+		return "; counts as a run of the watched job, so a success ends the trouble";
+	return "; counts as a run of the watched job";
+}
+
 /* Offers a way to take the lock. If the daemon does not say whether the caller may, the effect says so. */
 static void guard_advise(
 	struct advice *advice, const struct reasons *reasons, const char *does, const char *flags)
 {
 	const char *condition = reasons->role == ROLE_UNKNOWN ? "if you may take it: " : "";
 
-	advice_add(advice, str("%s%s", condition, does), "lokt guard %s%s -- COMMAND",
-		reasons->name, flags);
+	advice_add(advice, str("%s%s%s", condition, does, watch_clause(reasons->job)),
+		"lokt guard %s%s -- COMMAND", reasons->name, flags);
 }
 
 static void take_advise(
@@ -326,12 +352,11 @@ static void break_advise(
 
 	stop_advise(advice, holder, &reasons->caller);
 	if (!own)
-		ask_advise(advice, holder, "to release it");
+		ask_advise(advice, reasons, holder, "to release it");
 	if (!own && reasons->role != ROLE_ADMIN)
 		return;
 	kill_advise(advice, holder, capacity);
-	force_advise(
-		advice, str("%sforce-releases it, if the holder is stuck", capacity), word, holder);
+	force_advise(advice, break_text(capacity, holder), word, holder);
 }
 
 void advice_find_file(struct advice *advice, const struct reasons *reasons, const char *path)

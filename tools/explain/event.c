@@ -44,7 +44,7 @@ bool event_ends(const char *kind)
 const char *refusal_of_terms(const char *reason)
 {
 	if (strcmp(reason, "declared") == 0)
-		return "declared for others";
+		return "the declaration excludes this user";
 	return strcmp(reason, "slots") == 0 ? "wrong --slots" : NULL;
 }
 

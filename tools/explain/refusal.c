@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/str.h"
@@ -272,8 +273,10 @@ static bool stranger_say(const struct mount *mount, const char *names)
 
 		found = rights_lack(declared);
 		if (found)
-			say("%s is not yours to take: the declaration %s admits %s%s", name,
-				json_text(declared, "name"), declared_takers(declared).text,
+			say("%s is not yours to take: the declaration %s admits %s%s%s", name,
+				json_text(declared, "name"),
+				declared_mode(declared) & S_IWOTH ? "" : "only ",
+				declared_takers(declared).text,
 				declared_admits_account(declared, (uid_t)caller.uid) ? LOGIN_IS_OLD
 										     : "");
 		cJSON_Delete(status);

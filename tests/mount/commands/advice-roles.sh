@@ -91,7 +91,7 @@ advice_follow() {
 	"shows its last runs"*) follow runs && return ;;
 	"stops the holder's"*) return ;; # that is the container or service of this test
 	"releases your lease"* | "force-releases your own"*) kind=release && follow runs "hold $name $uid" ;;
-	"force-releases it"*) kind='break' && follow runs "hold $name $first" ;;
+	"force-releases the hold of $first"*) kind='break' && follow runs "hold $name $first" ;;
 	"lifts your freeze") kind=thaw && follow runs "freeze $lifted $uid" ;;
 	"lifts another user's freeze") kind=lift && follow runs "freeze $lifted ${freezers[$lifted]}" ;;
 	"clears another user's cooldown") kind=clear && follow runs "cooldown $name $first" ;;

@@ -29,7 +29,13 @@ same "a shorter description" short "$(<"$M/declared/gpu@slots=4")"
 # ---- a size in use: nothing of the command takes effect ----
 hold holder gpu@slots=4
 code 2 declare gpu --slots 2 --group none
-told "in use with another size"
+told "gpu is in use with another size"
+code 0 lock tpu-1 1h --slots 2
+code 0 lock tpu-2 1h --slots 3
+code 2 declare 'tpu-*' --slots 2 --everyone
+told "tpu-2 is in use with another size"
+code 0 unlock tpu-1
+code 0 unlock tpu-2
 gives "gpu 666 61100" gpu --slots none
 let_go "$holder"
 gives "gpu 644 61100" gpu --group none

@@ -59,7 +59,7 @@ told $'rights  declared as gpu for everyone; 4 slots\nabout   the A100s in ?[1mr
 # ---- a stranger learns who may, and an owner has an admin's rights ----
 declaration 'prod-*' 664 "$ada:$web"
 code_as "$bob" 4 guard gpu+prod-web -n -q -E 0 -- true
-told "prod-web is not yours to take: the declaration prod-* admits $ada and group $web"
+told "prod-web is not yours to take: the declaration prod-* admits only $ada and group $web"
 refute "a stranger is told to log in again" grep "log in again" "$T/said"
 declaration joined 664 "0:$(id -g nobody)"
 code_as "$(id -u nobody):$web" 4 guard joined -- true
@@ -68,7 +68,7 @@ rm "$M/declared/joined"
 code_as "$bob" 4 lock prod-web -q
 told "the declaration prod-*"
 code_as "$bob" 0 why prod-web
-told "declared for others"
+told "the declaration excludes this user"
 told "ask the declaration's owner $ada or an admin"
 refute "a stranger is advised to take it" grep "lokt guard" "$T/said"
 code_as "$bob" 4 freeze prod-web
@@ -81,6 +81,19 @@ code_as "$dave:$web" 4 unlock prod-web --force
 told "only its user, the declaration's owner $ada or an admin"
 code_as "$ada" 2 why prod-web
 told "lokt unlock prod-web --force"
+told "lokt unfreeze prod-web"
+refute "the owner is told to ask for what she may do" grep "to lift the freeze" "$T/said"
+
+# ---- advice names the user of a hold, whose label others may have too ----
+code_as "$ada" 0 lock pool 1h --slots 2 --owner train
+code_as "$bob" 0 lock pool 1h --slots 2 --owner train
+code 2 why pool
+told "force-releases the hold of $ada [label train]"
+code_as "$bob" 2 why pool
+told "ask $ada [label train] to release it"
+code_as "$ada" 2 why pool
+told "ask train, which runs as you, to release it"
+refute "a name without a watch has one" grep "watched job" "$T/said"
 
 # ---- a waiter that loses the right starts no job ----
 hold holder late
@@ -92,7 +105,7 @@ declaration late 644 0:0
 let_go "$holder"
 wait "$waiter"
 same "the waiter's exit code" 4 $?
-told "the declaration late admits root"
+told "the declaration late admits only root"
 
 # ---- the board ----
 code 0 jobs
@@ -107,6 +120,8 @@ code_as "$bob" 0 guard weekly --overdue-after 2h -- true
 same "--overdue-after does not warn" "" "$(<"$T/said")"
 code_as "$carol" 1 guard weekly -- false
 same "one row has the runs of all users" "weekly failed .x N ago exit 1, N ago" "$(rows weekly)"
+code_as "$bob" 0 why weekly
+told "counts as a run of the watched job, so a success ends the trouble"
 code 3 last weekly --user "$ada"
 code_as "$bob" 0 guard gpu --overdue-after 1h -- true
 code_as "$carol" 1 guard gpu --overdue-after 1ms --slots 8 -- true

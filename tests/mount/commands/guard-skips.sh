@@ -50,6 +50,8 @@ code 2 why pool
 told "lokt unlock pool --force --token $(status pool .holder.token) "
 token=$(status pool '.holders[3].token')
 code 64 unlock pool --token "$token"
+code 64 unlock pool --force --token 0
+told "takes a number from 1, not '0'"
 code 3 unlock pool --force --token "$token" --owner job0
 code 0 unlock pool --force --token "$token"
 returns job3 137

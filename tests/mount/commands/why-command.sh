@@ -34,7 +34,7 @@ told "^  queue   1\. bob \(pid $waiter\) for "
 told '^  denied  eve \(pid [0-9]+\) .* ago: already held$'
 told '^  lokt guard x -- COMMAND +waits'
 told '^  lokt unlock x --force --token [0-9]+ +for an admin: force-releases'
-told '^  ask job-1 to release it$'
+told '^  ask job-1, which runs as you, to release it$'
 code 2 why x --json
 same "as JSON" "job-1 lokt-try bob eve" \
 	"$(jq -r '"\(.holder.owner) \(.holders[0].command) \(.waiters[0].owner) \(.denials[0].owner)"' "$T/said")"
@@ -64,7 +64,7 @@ wait $! || fail "the job fails"
 check "a lease" "$LOKT" lock x --owner stage-1
 code 2 why x
 told '^x is held by stage-1 \(lease, '
-told '^  ask stage-1 to release it$'
+told '^  ask stage-1, which runs as you, to release it$'
 untold '--owner|releases your' # that would be to act as stage-1
 LOKT_OWNER=stage-1 code 2 why x
 told '^  lokt unlock x +releases your lease$'

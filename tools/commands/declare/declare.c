@@ -168,6 +168,13 @@ static bool has_many_users(const struct mount *mount)
 		cluster_detect(mount, &cluster) != 0 || cluster;
 }
 
+/* A removal asks for no size. */
+static int removal_refuse(const struct mount *mount, struct terms terms, int err)
+{
+	terms.slots = 0;
+	return declared_refuse(mount, &terms, err);
+}
+
 /* Makes, changes or removes the file. Returns an exit code, after a message unless that is CODE_OK. */
 static int wish_fulfil(
 	const struct wish *wish, const struct mount *mount, int dir, const cJSON *jobs)
@@ -190,7 +197,7 @@ static int wish_fulfil(
 		return CODE_USAGE;
 	}
 	if (wish->remove)
-		return unlinkat(dir, old.name, 0) < 0 ? declared_refuse(mount, wish->pattern, errno)
+		return unlinkat(dir, old.name, 0) < 0 ? removal_refuse(mount, old.terms, errno)
 						      : CODE_OK;
 	new = old;
 	wish_apply(wish, &new);

@@ -14,8 +14,11 @@
 
 #include "base/json.h"
 #include "base/output.h"
+#include "base/str.h"
 #include "client/declared.h"
+#include "client/freeze.h"
 #include "client/mount.h"
+#include "client/view.h"
 
 int declared_load(struct declared_file *file, int dir, const cJSON *json)
 {
@@ -105,8 +108,40 @@ static bool file_change(int fd, const struct declared_file *old, const struct de
 			fsync(fd) == 0);
 }
 
-int declared_refuse(const struct mount *mount, const char *pattern, int err)
+/* Returns true if a lock is in use with another size than these terms of a prefix would give it. A declaration of its own name or
+ * of a longer prefix keeps governing the lock. */
+static bool lock_is_resized(const struct lock_view *lock, const struct terms *terms)
 {
+	const struct party user = party_of(lock->holder.json ? lock->holder.json : lock->next);
+	const char *governing = json_text(lock->declared, "name");
+
+	return user.json && user.slots != terms->slots &&
+		freeze_covers(terms->pattern, lock->name) &&
+		(!lock->declared || freeze_covers(governing, terms->pattern));
+}
+
+/* Returns the name whose size the terms cannot change, or "" if that is not known. */
+static const char *resized_name(const struct mount *mount, const struct terms *terms)
+{
+	if (!freeze_is_prefix(terms->pattern))
+		return terms->pattern;
+	cJSON *status = terms->slots ? mount_status(mount, NULL) : NULL;
+	const char *name = "";
+
+	json_each(item, status, "locks") {
+		const struct lock_view lock = lock_of(item);
+
+		if (!*name && lock_is_resized(&lock, terms))
+			name = str("%s", lock.name);
+	}
+	cJSON_Delete(status);
+	return name;
+}
+
+int declared_refuse(const struct mount *mount, const struct terms *terms, int err)
+{
+	const char *pattern = terms->pattern;
+
 	err = mount_write_error(mount, err);
 	if (err == EPERM || err == EACCES) {
 		say("cannot change the declaration of %s: permission denied; use sudo, or ask an "
@@ -116,8 +151,14 @@ int declared_refuse(const struct mount *mount, const char *pattern, int err)
 		return CODE_NOT_YOURS;
 	}
 	const char *reason = mount_reason(mount, "declared/");
+	const char *busy = err == EBUSY ? resized_name(mount, terms) : "";
 
-	if (err == ENOENT || err == EEXIST)
+	if (*busy)
+		say("cannot change the declaration of %s: %s is in use with another size; try "
+		    "again "
+		    "when nobody holds it or waits",
+			pattern, busy);
+	else if (err == ENOENT || err == EEXIST)
 		say("cannot declare %s: another program has just changed it; try again", pattern);
 	else
 		say("cannot change the declaration of %s: %s", pattern,
@@ -133,13 +174,13 @@ static int file_create(const struct mount *mount, int dir, const struct declared
 	uint64_t random;
 
 	if (getentropy(&random, sizeof(random)) < 0)
-		return declared_refuse(mount, new->terms.pattern, errno);
+		return declared_refuse(mount, &new->terms, errno);
 	snprintf(draft, sizeof(draft), ".lokt-declare.%016" PRIx64, random);
 	name_spell(name, &new->terms);
 	const int fd = openat(dir, draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	const bool ok = fd >= 0 && file_change(fd, &blank, new) &&
 		renameat2(dir, draft, dir, name, RENAME_NOREPLACE) == 0;
-	const int code = ok ? CODE_OK : declared_refuse(mount, new->terms.pattern, errno);
+	const int code = ok ? CODE_OK : declared_refuse(mount, &new->terms, errno);
 
 	if (fd >= 0 && !ok)
 		unlinkat(dir, draft, 0);
@@ -165,7 +206,7 @@ int declared_put(const struct mount *mount, int dir, const struct declared_file 
 			renameat2(dir, old->name, dir, name, RENAME_NOREPLACE) == 0);
 	const int code = renamed && file_change(fd, old, new)
 		? CODE_OK
-		: declared_refuse(mount, new->terms.pattern, errno);
+		: declared_refuse(mount, &new->terms, errno);
 
 	if (fd >= 0)
 		close(fd);

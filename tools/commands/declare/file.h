@@ -34,8 +34,8 @@ bool declared_equal(const struct declared_file *a, const struct declared_file *b
 int declared_put(const struct mount *mount, int dir, const struct declared_file *old,
 	const struct declared_file *new);
 
-/* Says why the mount has just refused a change of a declaration. Returns the exit code. */
-int declared_refuse(const struct mount *mount, const char *pattern, int err);
+/* Says why the mount has just refused a change of a declaration to these terms. Returns the exit code. */
+int declared_refuse(const struct mount *mount, const struct terms *terms, int err);
 
 /* Writes a time in the largest unit that keeps it exact, such as "26h". */
 void overdue_spell(char out[32], uint64_t ms);

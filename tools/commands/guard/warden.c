@@ -28,7 +28,7 @@ static void emit(struct warden_effects *fx, const struct warden_effect *effect)
 	fx->list[fx->count++] = *effect;
 }
 
-/* Changes one of the five states. The table has what each leads to. */
+/* Changes the phase of the command, the job, the hold, the early outcome or guard. `next` lists the phases that may follow each. */
 static void phase_set(enum phase *phase, enum phase to)
 {
 	static const unsigned next[GUARD_GONE + 1] = {
@@ -307,8 +307,8 @@ static void guard_dismiss(struct warden *warden, bool over, struct warden_effect
 	}
 }
 
-/* Acts on the state of the job after its command has ended. A success is not for the end of the hold while --max-time may still
- * undo it, since an outage could keep that from the daemon. */
+/* Acts on the state of the job after its command has ended. While --max-time may still turn a success into a failure, it does not
+ * report that success as the hold's outcome. An outage could keep the correction from reaching the daemon. */
 static void rest_judge(
 	struct warden *warden, const struct warden_event *rest, struct warden_effects *fx)
 {

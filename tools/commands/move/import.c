@@ -11,6 +11,8 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/user.h"
+#include "base/str.h"
+#include "client/records.h"
 #include "site.h"
 #include "tree.h"
 
@@ -149,6 +151,19 @@ static void watch_report(const struct watch *watch)
 	say("the watch %s of %s is left out: the mount has one of its own", watch->name, user);
 }
 
+/* Rules without acknowledgements also take a watch without its trouble. */
+static void trouble_report(const struct site *site, const struct archive *archive)
+{
+	size_t count = archive->n_declared_watches;
+	char why[RECORDS_TEXT];
+
+	for (size_t i = 0; i < archive->n_watches; i++)
+		count += setback_is_set(&archive->watches[i].setback);
+	if (count > 0 && records_lack_acks(why, &site->mount))
+		say("the trouble of %zu failed or overdue job%s is left out: %s", count,
+			str_plural((int64_t)count), why);
+}
+
 static void import_report(const struct archive *archive)
 {
 	char counts[128];
@@ -186,6 +201,7 @@ static int import_run(const struct site *site, struct archive *archive)
 		say("the import is incomplete; remove the cause, and run it again");
 		return CODE_ERROR;
 	}
+	trouble_report(site, archive);
 	import_report(archive);
 	return output_end(CODE_OK);
 }
