@@ -15,6 +15,7 @@
 #include "core/base/duration.h"
 #include "core/base/err.h"
 #include "duration.h"
+#include "help.h"
 #include "output.h"
 #include "core/base/word.h"
 
@@ -31,22 +32,6 @@ int args_refuse(const struct args *args, const char *format, ...)
 	va_end(list);
 	say("%s: %s (see lokt %s --help)", args->command, text, args->command);
 	return CODE_USAGE;
-}
-
-static void args_help(const struct args *args)
-{
-	printf("usage: lokt %s %s\n\n%s\n", args->command, args->synopsis, args->about);
-	for (size_t i = 0; i < args->nflags; i++) {
-		const struct flag *flag = &args->flags[i];
-		char left[48] = "";
-
-		if (flag->letter)
-			snprintf(left, sizeof(left), "-%c, ", flag->letter);
-		text_append(left, sizeof(left), "--%s%s%s", flag->name, flag->hint ? " " : "",
-			flag->hint ? flag->hint : "");
-		printf("  %-18s %s\n", left, flag->help);
-	}
-	printf("  %-18s %s\n", "-h, --help", "this text");
 }
 
 static bool number_parse(const struct flag *flag, const char *text, uint64_t *number)
@@ -317,7 +302,7 @@ bool args_parse(struct args *args, int argc, char **argv, int *code)
 	while ((option = option_next(args, end, argv)) >= 0) {
 		*code = option == 'h' ? CODE_OK : CODE_USAGE;
 		if (option == 'h')
-			args_help(args);
+			help_print(args);
 		if (option == 'h' || !option_take(args, option, argv[optind - 2]))
 			return false;
 	}

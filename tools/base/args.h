@@ -23,9 +23,10 @@ enum flag_kind {
 struct flag {
 	const char *name; /* without the dashes */
 	enum flag_kind kind;
-	void *value;      /* where to put it; keeps its default when the flag is absent */
-	const char *hint; /* what the value is called in the help; NULL for FLAG_ON */
-	const char *help;
+	void *value;         /* where to put it; keeps its default when the flag is absent */
+	const char *hint;    /* what the value is called in the help; NULL for FLAG_ON */
+	const char *help;    /* NULL for another name of a flag, which that flag's help mentions */
+	const char *heading; /* of the group that this flag begins in the help, or NULL */
 	unsigned long long least, limit; /* of a number, or of a duration in ms */
 	/* Only for the time of a watch, which may have months and years: where to put its text. */
 	const char **watch_text;
@@ -44,10 +45,13 @@ struct flag {
 	.name = (word), .kind = (type), .value = (where), .hint = (called), .help = (text)
 
 struct args {
-	const char *command;  /* "guard" */
-	const char *synopsis; /* "NAME [flags] -- COMMAND [ARG…]" */
-	const char *about;    /* a paragraph for --help, lines of its own */
-	const struct flag *flags;
+	const char *command;      /* "guard" */
+	const char *synopsis;     /* "NAME [flags] -- COMMAND [ARG…]" */
+	const char *about;        /* a paragraph for --help, lines of its own */
+	const char *purpose;      /* what the example does */
+	const char *example;      /* a command line that works as it stands, or NULL */
+	const char *notes;        /* details that the help has after the flags, or NULL */
+	const struct flag *flags; /* in the order of the help: the common ones first */
 	size_t nflags;
 	bool takes_command; /* what follows `--` is somebody else's command line */
 	char **operands;    /* set by args_parse() */
@@ -57,6 +61,9 @@ struct args {
 	int before_begun;  /* how many operands came before that flag */
 	char **rest;       /* with takes_command: what follows `--`; NULL without a `--` */
 };
+
+/* Sets the example with which the help begins. */
+#define EXAMPLE(text, line) .purpose = (text), .example = (line)
 
 /* Sets args::flags and args::nflags from an array. */
 #define FLAGS(array) .flags = (array), .nflags = sizeof(array) / sizeof(*(array))

@@ -65,7 +65,7 @@ struct who who_of(const cJSON *item);
 #define FLAG_OWNER(value)                                                                          \
 	{                                                                                          \
 		FLAG("owner", FLAG_TEXT, value, "LABEL",                                           \
-			"the label (or LOKT_OWNER, LOKT_AGENT_ID; else your name)")                \
+			"the label (or LOKT_OWNER, LOKT_AGENT_ID, or your name)")                  \
 	}
 
 #endif

@@ -32,7 +32,7 @@ struct request;
 #define FLAG_EVERY(request)                                                                        \
 	{                                                                                          \
 		FLAG("every", FLAG_TIME, &(request)->every_ms, "DUR",                              \
-			"no other grant with --every until DUR after this one"),                   \
+			"start at most one run in each DUR"),                                      \
 			.least = 1                                                                 \
 	}
 #define FLAG_RETRY(request)                                                                        \

@@ -85,6 +85,8 @@ static bool audit_parse(struct audit *audit, int argc, char **argv, int *code)
 	struct args args = {.command = "audit",
 		.synopsis = "[NAME|PATH] [--tail] [--since WHEN] [--json]\n"
 			    "       lokt audit verify [FILE] [--json]",
+		EXAMPLE("show what happened to one lock in the last hour.",
+			"lokt audit backup --since 1h"),
 		.about = "Prints the events in the log. --tail prints new ones as they happen; "
 			 "with\n"
 			 "--since it begins with those since that time.\n\n"

@@ -46,6 +46,8 @@ int exists_main(int argc, char **argv)
 	};
 	struct args args = {.command = "exists",
 		.synopsis = "NAME|PATH [--json]",
+		EXAMPLE("test in a script whether a lock is held.",
+			"if lokt exists deploy; then echo 'a deploy is running'; fi"),
 		.about =
 			"Exits with 0 if the lock is held, with 3 if it is not, with 1 if that is\n"
 			"unknown. Prints nothing but errors.\n" TARGET_HELP,
@@ -102,6 +104,8 @@ int wait_main(int argc, char **argv)
 	};
 	struct args args = {.command = "wait",
 		.synopsis = "NAME|PATH [-w DUR]",
+		EXAMPLE("wait up to ten minutes for a backup to end.",
+			"lokt wait backup --timeout 10m"),
 		.about = "Returns when nobody holds the lock, without taking it.\n" TARGET_HELP,
 		FLAGS(flags)};
 	struct target target;

@@ -290,6 +290,8 @@ int freeze_main(int argc, char **argv)
 	};
 	struct args args = {.command = "freeze",
 		.synopsis = "NAME|'PREFIX*'|PATH [DUR | --until TIME] [flags]",
+		EXAMPLE("allow no new deploy for two hours.",
+			"lokt freeze deploy 2h --reason 'database upgrade'"),
 		.about = "Denies every new hold on NAME until DUR has passed or lokt unfreeze "
 			 "lifts\n"
 			 "the freeze. Present holders keep theirs. Freezing again changes the "
@@ -385,6 +387,7 @@ int unfreeze_main(int argc, char **argv)
 	};
 	struct args args = {.command = "unfreeze",
 		.synopsis = "NAME|'PREFIX*'|PATH [--label LABEL] [--json]",
+		EXAMPLE("allow deploys again.", "lokt unfreeze deploy"),
 		.about = "Lifts one freeze: that of NAME, of a prefix, or with @all of the whole "
 			 "mount.\n"
 			 "Exits with 3 if there is no such freeze.\n" TARGET_HELP,

@@ -147,6 +147,8 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 	};
 	struct args args = {.command = "lock",
 		.synopsis = "NAME[+NAME…] [DUR] [--wait] [--timeout DUR] [flags]",
+		EXAMPLE("reserve the staging server for two hours.",
+			"lokt lock staging 2h --reason 'testing the release'"),
 		.about = "Takes the lock NAME as a lease, which outlives this command. Only your "
 			 "user\n"
 			 "under the same label can renew it (lokt renew) or release it (lokt "

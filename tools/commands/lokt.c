@@ -19,59 +19,74 @@
 static int version_main(int argc, char **argv);
 
 static const struct command {
+	const char *heading; /* of the group that this command begins in the help, or NULL */
 	const char *name;
 	int (*run)(int argc, char **argv);
-	const char *help;
+	const char *help; /* NULL for an alias */
 	int release; /* the first that had it, from 0; before that it could be a value, and still is */
 } commands[] = {
-	{.name = "guard", .run = guard_main, .help = "run a command while holding a lock"},
-	{.name = "lock",
-		.run = lock_main,
-		.help = "take a lease: a lock that outlives this command"},
-	{.name = "unlock", .run = unlock_main, .help = "release a lease; --force breaks any hold"},
-	{.name = "renew",
-		.run = renew_main,
-		.help = "extend your lease, or the lock that this command runs under",
-		.release = 1},
-	{.name = "status", .run = status_main, .help = "show holders, waiters and freezes"},
+	{.heading = "Run jobs, and see how they went",
+		.name = "guard",
+		.run = guard_main,
+		.help = "run a command while holding a lock (also: run)"},
 	{.name = "jobs",
 		.run = jobs_main,
 		.help = "show which jobs run, wait, have failed or are overdue",
 		.release = 4},
-	{.name = "exists", .run = exists_main, .help = "exit 0 if a lock is held, 3 if not"},
-	{.name = "wait", .run = wait_main, .help = "wait until nobody holds a lock", .release = 3},
 	{.name = "why",
 		.run = why_main,
-		.help = "explain why a lock is not available, and what to do"},
-	{.name = "audit",
-		.run = audit_main,
-		.help = "show past or new events; audit verify checks the log"},
-	{.name = "stats",
-		.run = stats_main,
-		.help = "show what ran, who waited and what failed",
-		.release = 2},
+		.help = "explain why a job failed or a lock is not available, and what to do"},
 	{.name = "last",
 		.run = last_main,
 		.help = "exit 0 if a job's last run succeeded, 2 if not, 3 if unknown",
 		.release = 3},
+	{.heading = "See who holds and who waits",
+		.name = "status",
+		.run = status_main,
+		.help = "show holders, waiters and freezes (also: list, ls)"},
+	{.name = "top", .run = top_main, .help = "show holders, waiters and events live"},
+	{.name = "stats",
+		.run = stats_main,
+		.help = "show what ran, who waited and what failed",
+		.release = 2},
+	{.name = "audit",
+		.run = audit_main,
+		.help = "show past or new events; audit verify checks the log"},
+	{.heading = "Reserve a lock, or keep others out",
+		.name = "lock",
+		.run = lock_main,
+		.help = "take a lease: a lock that outlives this command"},
+	{.name = "renew",
+		.run = renew_main,
+		.help = "extend your lease, or the lock that this command runs under",
+		.release = 1},
+	{.name = "unlock", .run = unlock_main, .help = "release a lease; --force breaks any hold"},
 	{.name = "freeze", .run = freeze_main, .help = "deny new holds on a lock for a while"},
 	{.name = "unfreeze", .run = unfreeze_main, .help = "lift a freeze"},
 	{.name = "declare",
 		.run = declare_main,
 		.help = "say who may take a lock, and set its size and its watch",
 		.release = 4},
-	{.name = "top", .run = top_main, .help = "show holders, waiters and events live"},
-	{.name = "mount",
+	{.heading = "Write scripts",
+		.name = "exists",
+		.run = exists_main,
+		.help = "exit 0 if a lock is held, 3 if not"},
+	{.name = "wait", .run = wait_main, .help = "wait until nobody holds a lock", .release = 3},
+	{.name = "name",
+		.run = name_main,
+		.help = "print a valid name for any text, such as a branch",
+		.release = 2},
+	{.name = "prime",
+		.run = prime_main,
+		.help = "print instructions for a coding agent's rules file"},
+	{.heading = "Set up and try the service",
+		.name = "mount",
 		.run = mount_main,
 		.help = "start a lock service, if none serves you yet",
 		.release = 2},
 	{.name = "unmount",
 		.run = unmount_main,
-		.help = "end it, and show what is still held",
-		.release = 2},
-	{.name = "name",
-		.run = name_main,
-		.help = "print a valid name for any text, such as a branch",
+		.help = "end the service, and show what is still held",
 		.release = 2},
 	{.name = "doctor", .run = doctor_main, .help = "check a mount, and say how to fix it"},
 	{.name = "export",
@@ -82,29 +97,34 @@ static const struct command {
 		.run = import_main,
 		.help = "add such an export to this mount; tokens jump ahead",
 		.release = 1},
-	{.name = "prime",
-		.run = prime_main,
-		.help = "print instructions for a coding agent's rules file"},
 	{.name = "demo",
 		.run = demo_main,
-		.help = "demo mosaic: one lock, many painters; demo playground: a live cluster"},
-	{.name = "run", .run = guard_main, .help = "the same as guard", .release = 1},
-	{.name = "list", .run = status_main, .help = "the same as status", .release = 1},
-	{.name = "ls", .run = status_main, .help = "the same as status", .release = 1},
+		.help = "run a demo: mosaic (many painters) or playground (a live cluster)"},
 	{.name = "version", .run = version_main, .help = "print the version", .release = 1},
+	{.name = "run", .run = guard_main, .release = 1},
+	{.name = "list", .run = status_main, .release = 1},
+	{.name = "ls", .run = status_main, .release = 1},
 };
 
 #define COMMANDS (sizeof(commands) / sizeof(commands[0]))
 #define RELEASES 5
 
-static void help_print(FILE *stream)
+static void overview_print(FILE *stream)
 {
 	fputs("usage: lokt COMMAND [ARG…]\n\n"
-	      "Runs jobs under locks, and shows which are well. Begin with lokt mount.\n\n",
+	      "Runs jobs under locks, and shows which have failed or are overdue.\n\n"
+	      "Example: start the service, run a nightly backup, and see how it went.\n"
+	      "    lokt mount\n"
+	      "    lokt guard backup --try --overdue-after 26h -- ./backup.sh\n"
+	      "    lokt jobs\n",
 		stream);
-	for (size_t i = 0; i < COMMANDS; i++)
-		fprintf(stream, "  %-10s %s\n", commands[i].name, commands[i].help);
-	fputs("\nlokt COMMAND --help explains a command.\n"
+	for (size_t i = 0; i < COMMANDS; i++) {
+		if (commands[i].heading)
+			fprintf(stream, "\n%s:\n", commands[i].heading);
+		if (commands[i].help)
+			fprintf(stream, "  %-9s %s\n", commands[i].name, commands[i].help);
+	}
+	fputs("\nlokt COMMAND --help explains a command, with an example.\n"
 	      "Exit: 0 done, 1 error, 2 held, frozen or timed out, 3 not found, 4 not yours,\n"
 	      "64 usage. guard exits as its command did, with 128+n if signal n ended it.\n",
 		stream);
@@ -235,13 +255,13 @@ static int plain_main(const char *word, char *next)
 	if (strcmp(word, "help") == 0 && next)
 		return command_refuse(next, NULL);
 	if (strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0 || strcmp(word, "help") == 0) {
-		help_print(stdout);
+		overview_print(stdout);
 		return CODE_OK;
 	}
 	if (*word == '-')
 		say("missing COMMAND (see lokt --help)");
 	else
-		help_print(stderr);
+		overview_print(stderr);
 	return CODE_USAGE;
 }
 

@@ -187,6 +187,7 @@ int prime_main(int argc, char **argv)
 	};
 	struct args args = {.command = "prime",
 		.synopsis = "[--format FORMAT]",
+		EXAMPLE("teach a coding agent to take locks.", "lokt prime >>AGENTS.md"),
 		.about =
 			"Prints the instructions that a coding agent needs to use the mount, for "
 			"the\n"

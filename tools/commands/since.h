@@ -11,7 +11,7 @@ struct args;
 #define FLAG_SINCE(value)                                                                          \
 	{                                                                                          \
 		FLAG("since", FLAG_TEXT, value, "WHEN",                                            \
-			"begin at a time: 10m ago, yesterday, 18:00, 2026-01-28T20:15:12Z"),       \
+			"begin at a time: 10m ago, yesterday, 18:00, 2026-01-28T20:15Z"),          \
 			.continued = true                                                          \
 	}
 

@@ -193,6 +193,7 @@ int status_main(int argc, char **argv)
 	};
 	struct args args = {.command = "status",
 		.synopsis = "[NAME|PATH|--hosts] [--json]",
+		EXAMPLE("show who holds one lock, and who waits for it.", "lokt status deploy"),
 		.about = "Shows every lock that is held, waited for, frozen or in a cooldown, or "
 			 "the\n"
 			 "details of one.\n" TARGET_HELP,

@@ -56,6 +56,7 @@ static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
 	};
 	struct args args = {.command = "unlock",
 		.synopsis = "NAME[+NAME…] [flags]\n       lokt unlock NAME|PATH --force [flags]",
+		EXAMPLE("release your lease.", "lokt unlock staging"),
 		.about = "Releases the lease that lokt lock took under the same label. --force "
 			 "breaks\n"
 			 "every hold on NAME: its holder gets an error, and the log records who "

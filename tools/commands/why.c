@@ -176,6 +176,7 @@ int why_main(int argc, char **argv)
 	};
 	struct args args = {.command = "why",
 		.synopsis = "[NAME|'PREFIX*'|PATH] [--json]",
+		EXAMPLE("find out what keeps the backup from running.", "lokt why backup"),
 		.about =
 			"Explains why NAME is not available: holders, waiters, freezes, the last\n"
 			"denials, and what you can do. Exits with 0 if it is free, with 2 if it "

@@ -80,11 +80,11 @@ static const struct flag flags[] = {
 		.limit = 16384},
 	{FLAG("order", FLAG_TEXT, &wish.order, "ORDER", "scanline, hilbert or spiral")},
 	{FLAG("mode", FLAG_TEXT, &wish.mode, "MODE",
-		"lokt, nolock (no lock at all) or broken (a TTL that is too short)")},
+		"lokt, nolock (no lock) or broken (too short a TTL)")},
 	{FLAG("check-token", FLAG_ON, &mosaic.check_token, NULL,
-		"the files refuse whoever comes with an older fencing token")},
+		"the files refuse a worker with an older fencing token")},
 	{FLAG("two-phase", FLAG_ON, &mosaic.two_phase, NULL,
-		"claim a tile, paint it while others paint theirs, commit it")},
+		"claim a tile, paint it beside other workers, commit it")},
 	{FLAG("name", FLAG_TEXT, &mosaic.name, "NAME", "the lock (mosaic)")},
 	{FLAG("ttl", FLAG_LIMIT, &mosaic.ttl_ms, "DUR", "of every hold (2s; broken: 100ms)"),
 		.least = 1},
@@ -113,19 +113,19 @@ static const struct flag flags[] = {
 		 "edge of a tile in the picture, in pixels (16)"),
 		.least = 1, .limit = TILE_MAX},
 	{FLAG("tile-delay", FLAG_TIME, &mosaic.tile_delay_ms, "DUR",
-		"rest before a tile, at random up to DUR (120ms; nolock: longer)")},
+		"rest up to DUR before a tile (120ms; nolock: longer)")},
 	{FLAG("chunk-size", FLAG_NUMBER, &mosaic.chunk_size, "N",
 		 "paint N bytes of a tile at a time (256)"),
 		.least = 1, .limit = 1 << 20},
 	{FLAG("chunk-delay", FLAG_TIME, &mosaic.chunk_delay_ms, "DUR",
 		"rest between two of those, under the lock (3ms)")},
 	{FLAG("mount", FLAG_TEXTS, wish.stage.mounts, "DIR",
-		 "the mount (or LOKT_MOUNT); repeat it for hosts of one cluster"),
+		 "the mount (or LOKT_MOUNT); repeat for a cluster's hosts"),
 		.limit = HOSTS_MAX + 1},
 	{FLAG("private", FLAG_ON, &wish.stage.private, NULL,
-		"start a lock service of its own, as it does if there is none")},
+		"start its own lock service, as it does if there is none")},
 	{FLAG("dir", FLAG_TEXT, &wish.dir, "DIR",
-		"where to paint ($LOKT_ROOT/demo/mosaic, or .lokt/demo/mosaic)")},
+		"where to paint (demo/mosaic in $LOKT_ROOT or .lokt)")},
 	{FLAG("verify", FLAG_TEXT, &wish.verify, "DIR", "only check the mosaic in DIR")},
 };
 
@@ -230,8 +230,12 @@ static const char about[] =
 
 static int mosaic_main(int argc, char **argv)
 {
-	struct args args = {
-		.command = "demo mosaic", .synopsis = "[flags]", .about = about, FLAGS(flags)};
+	struct args args = {.command = "demo mosaic",
+		.synopsis = "[flags]",
+		EXAMPLE("paint a small picture, with a lock service of its own.",
+			"lokt demo mosaic --private --grid 16x9 --workers 32"),
+		.about = about,
+		FLAGS(flags)};
 	int code;
 
 	if (!args_parse(&args, argc, argv, &code))

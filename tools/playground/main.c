@@ -22,8 +22,7 @@ static uint64_t port, node_id = NODES;
 static bool foreground, auth;
 
 static const struct flag flags[] = {
-	{FLAG("dir", FLAG_TEXT, &dir, "DIR",
-		"the data ($LOKT_ROOT/demo/playground, or .lokt/demo/playground)")},
+	{FLAG("dir", FLAG_TEXT, &dir, "DIR", "the data (demo/playground in $LOKT_ROOT or .lokt)")},
 	{FLAG("port", FLAG_NUMBER, &port, "PORT",
 		 "the first of three ports (8080); etcd's are 100 higher"),
 		.least = 1, .limit = PORT_MAX - 2},

@@ -40,11 +40,11 @@ code 0 --mount "$M" --owner=guard guard x -- true
 export LOKT_MOUNT=$M
 code 0 --help
 commands=$(sed -n 's/^  \([a-z]\{2,\}\) .*/\1/p' "$T/said")
-for command in guard lock unlock renew status exists why freeze unfreeze audit demo run list ls version; do
+for command in guard lock unlock renew status exists why freeze unfreeze audit demo version; do
 	grep -qx "$command" <<<"$commands" || fail "$command is not in lokt --help"
 done
 declare -A same=([run]=guard [list]=status [ls]=status)
-for command in $commands; do
+for command in $commands "${!same[@]}"; do
 	for how in "$command --help" "$command -h" "-h $command" "help $command"; do
 		# shellcheck disable=SC2086
 		code 0 $how

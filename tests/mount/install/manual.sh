@@ -34,9 +34,9 @@ flags() {
 	grep -oE -e '(^|[^[:alnum:]-])(--[a-z][a-z-]*|-[a-zA-Z]\b)' | sed 's/^[^-]//'
 }
 
-# help_flags PROGRAM ARGUMENT…: the flags that its help lists.
+# help_flags PROGRAM ARGUMENT…: the flags that its help lists, with the other names that their rows give.
 help_flags() {
-	"$@" --help | grep -oE '^ {2,6}(-[a-zA-Z]\b(, )?)?(--[a-z-]+)?' | flags
+	"$@" --help | grep -oE '^ {2,6}(-[a-zA-Z]\b(, )?)?(--[a-z-]+)?|\(also: .*\)' | flags
 }
 
 # items PAGE HEADING: the section's list items, each up to the colon before its explanation.
@@ -64,13 +64,13 @@ described() {
 }
 
 # Each command has a heading, and a line in the list at the top, in the same order.
-mapfile -t commands < <("$LOKT" --help | awk '/^  [a-z]/ && !/the same as/ && $1 != "version" { print $1 }')
+mapfile -t commands < <("$LOKT" --help | awk '/^  [a-z]/ && $1 != "version" { print $1 }')
 within "the commands in the help" 10 100 ${#commands[@]}
 headings=$("$MANUAL" text lokt.1 COMMANDS | sed -n 's/^### lokt //p')
 same "the headings of commands" "$(printf '%s\n' "${commands[@]}" "audit verify" | sort)" "$(sort <<<"$headings")"
 same "the list of commands" "$headings" "$("$MANUAL" table lokt.1 DESCRIPTION | sed -E '1d; s/^(\| |\w[^\t]*\t)//; s/\t.*//')"
 mapfile -t names < <("$LOKT" --help | awk '/^  [a-z]/ { print "lokt " $1 }')
-named lokt.1 "${names[@]}"
+named lokt.1 "${names[@]}" "lokt run" "lokt list" "lokt ls"
 for command in "${commands[@]}"; do
 	[ "$command" = demo ] || described "$command" lokt.1 "lokt $command"
 done

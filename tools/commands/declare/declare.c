@@ -113,6 +113,8 @@ static bool wish_parse(struct wish *wish, int argc, char **argv, int *code)
 	};
 	struct args args = {.command = "declare",
 		.synopsis = "[NAME|'PREFIX*'] [flags]",
+		EXAMPLE("let all users share a pool of four GPUs.",
+			"lokt declare gpu --slots 4 --everyone"),
 		.about =
 			"Says who may take the lock NAME, or each that begins with PREFIX. A flag\n"
 			"that is not given keeps its value. Admins may always take the lock.\n"

@@ -206,78 +206,92 @@ static bool line_read(
 	return false;
 }
 
+static const char about[] =
+	"Waits for the lock NAME, or for several, runs COMMAND, and releases the lock.\n"
+	"Exits with the code of COMMAND, or with 2 if the lock was not granted.\n";
+
+static const char notes[] =
+	"COMMAND inherits the lock's descriptor, so the lock lasts until its last child\n"
+	"has ended too. With -F only that descriptor keeps the lock. It is usually 3, so\n"
+	"a script's `exec 3>&1` frees the lock while the script runs.\n\n"
+	"LOKT_FD has the number of the descriptor, and LOKT_TOKEN the fencing token.\n"
+	"LOKT_SLOT has the slot, from 0, or with --take several, as in 0,1.\n"
+	"If signal n ends COMMAND, guard exits with 128+n.\n";
+
 /* Describes the flags, and reads the line with them. `why` is as for rewrite_make(). */
 static bool flags_read(struct guard *guard, int argc, char **argv, const char *why, int *code)
 {
 	struct request *request = &guard->request;
 	const struct flag flags[] = {
-		{FLAG("ttl", FLAG_LIMIT, &request->ttl_ms, "DUR",
-			 "hold for DUR, renewed automatically; none: no limit"),
-			.least = 1},
-		{FLAG("timeout", FLAG_LIMIT, &request->timeout_ms, "DUR",
-			 "give up waiting after DUR (a plain number is seconds)"),
-			.letter = 'w'},
-		{FLAG("wait", FLAG_ON, &request->thaw, NULL, "also wait while the lock is frozen")},
 		{FLAG("try", FLAG_ON, &request->try, NULL,
-			 "do not wait; exit with 2 if the lock is held"),
-			.letter = 'n'},
-		{FLAG("conflict-exit-code", FLAG_NUMBER, &guard->refused, "CODE",
-			 "exit with CODE instead of 2 if the lock is not granted"),
-			.limit = 255, .letter = 'E'},
+			 "do not wait for the lock (also: --nonblock, --nb)"),
+			.letter = 'n', .heading = "Common flags"},
+		{FLAG("nonblock", FLAG_ON, &request->try, NULL, NULL), .alias = "nonblocking",
+			.release = 5},
+		{FLAG("nb", FLAG_ON, &request->try, NULL, NULL), .release = 5},
+		{FLAG("timeout", FLAG_LIMIT, &request->timeout_ms, "DUR",
+			 "give up waiting after DUR, such as 30 (seconds) or 10m"),
+			.letter = 'w'},
+		FLAG_OVERDUE(request, "watch the job: lokt jobs reports DUR without a success"),
+		{FLAG("max-time", FLAG_LIMIT, &guard->duty.max_time_ms, "DUR",
+			 "end the job after it has run for DUR, and exit with 124"),
+			.least = 1, .release = 3},
+		FLAG_EVERY(request),
+		FLAG_SLOTS(request),
+		FLAG_REASON(&guard->reason),
 		{FLAG("quiet", FLAG_ON, &guard->quiet, NULL, "do not print who holds the lock"),
 			.letter = 'q'},
-		FLAG_SHARED(request, 's'),
-		FLAG_SLOTS(request),
-		FLAG_TAKE(request),
-		FLAG_EVERY(request),
-		FLAG_RETRY(request),
-		FLAG_LATEST(request),
+
+		{FLAG("wait", FLAG_ON, &request->thaw, NULL, "also wait while the lock is frozen"),
+			.heading = "Waiting for the lock"},
 		FLAG_IGNORE(request),
-		FLAG_OVERDUE(request, "watch the job: lokt jobs reports DUR without a success"),
-		FLAG_OWNER(&guard->owner),
-		FLAG_REASON(&guard->reason),
-		{FLAG("on-lost", FLAG_TEXT, &guard->on_lost, "WHAT",
-			"when the hold is lost: kill (default), term or warn")},
-		{FLAG("grace", FLAG_TIME, &guard->duty.grace_ms, "DUR",
-			"let the job continue through an outage shorter than DUR")},
-		{FLAG("max-time", FLAG_LIMIT, &guard->duty.max_time_ms, "DUR",
-			 "end the job DUR after the grant, and exit with 124"),
-			.least = 1, .release = 3},
-		{FLAG("kill-after", FLAG_TIME, &guard->duty.kill_after_ms, "DUR",
-			"after --max-time or --on-lost term: send SIGKILL after DUR")},
-		{FLAG("close", FLAG_ON, &guard->duty.close, NULL,
-			 "do not pass the descriptor on; release when COMMAND ends"),
-			.letter = 'o', .release = 3},
+		FLAG_LATEST(request),
+		FLAG_RETRY(request),
+		{FLAG("conflict-exit-code", FLAG_NUMBER, &guard->refused, "CODE",
+			 "exit with CODE, not 2, if it is not granted"),
+			.limit = 255, .letter = 'E'},
+
+		{FLAG("exclusive", FLAG_ON, &guard->exclusive, NULL,
+			 "be the only holder, which is the default (also: -e)"),
+			.letter = 'x', .second_letter = 'e', .release = 5,
+			.heading = "Sharing the lock"},
+		FLAG_SHARED(request, 's'),
+		FLAG_TAKE(request),
 		{FLAG("reenter", FLAG_ON, &guard->reenter, NULL,
 			"if an ancestor holds the lock, run under that hold")},
 		{FLAG("under-lease", FLAG_ON, &guard->under_lease, NULL,
 			 "if your label has a lease of the lock, run under it"),
 			.release = 4},
+
+		{FLAG("ttl", FLAG_LIMIT, &request->ttl_ms, "DUR",
+			 "hold for DUR, renewed automatically; none: no limit"),
+			.least = 1, .heading = "Losing the lock"},
+		{FLAG("grace", FLAG_TIME, &guard->duty.grace_ms, "DUR",
+			"let the job continue through an outage shorter than DUR")},
+		{FLAG("on-lost", FLAG_TEXT, &guard->on_lost, "WHAT",
+			"when the hold is lost: kill (default), term or warn")},
+		{FLAG("kill-after", FLAG_TIME, &guard->duty.kill_after_ms, "DUR",
+			"send SIGKILL DUR after --max-time or --on-lost term")},
+
+		{FLAG("command", FLAG_TEXT, &guard->shell[2], "STRING",
+			 "run STRING with $SHELL -c, instead of -- COMMAND"),
+			.letter = 'c', .release = 5, .heading = "Other flags"},
+		{FLAG("close", FLAG_ON, &guard->duty.close, NULL,
+			 "pass no descriptor on; release when COMMAND ends"),
+			.letter = 'o', .release = 3},
 		{FLAG("no-fork", FLAG_ON, &guard->no_fork, NULL,
 			 "become COMMAND; for programs, not for scripts"),
 			.letter = 'F', .release = 4},
-		{FLAG("command", FLAG_TEXT, &guard->shell[2], "STRING",
-			 "run STRING with $SHELL -c, instead of -- COMMAND"),
-			.letter = 'c', .release = 5},
-		{FLAG("exclusive", FLAG_ON, &guard->exclusive, NULL,
-			 "be the only holder (the default); also -e"),
-			.letter = 'x', .second_letter = 'e', .release = 5},
-		{FLAG("nonblock", FLAG_ON, &request->try, NULL, "the same as --try"),
-			.alias = "nonblocking", .release = 5},
-		{FLAG("nb", FLAG_ON, &request->try, NULL, "the same as --try"), .release = 5},
+		FLAG_OWNER(&guard->owner),
 		FLAG_MOUNT(&guard->where),
 	};
 	struct args args = {
 		.command = "guard",
 		.synopsis = "NAME[+NAME…] [flags] -- COMMAND [ARG…]",
-		.about = "Waits for the lock NAME, or for several, runs COMMAND, and releases the "
-			 "lock.\nExits with the code of COMMAND, with 128+n if signal n ended it, "
-			 "or with 2 if\nthe lock was not granted. COMMAND inherits the descriptor "
-			 "of the lock, so the\nlock lasts until its last child has ended too. "
-			 "LOKT_FD has the number of that\ndescriptor, LOKT_TOKEN the fencing "
-			 "token, and LOKT_SLOT the slot, from 0. With\n--take it has several, as "
-			 "in 0,1.\n\nWith -F only that descriptor keeps the lock. It is usually 3, "
-			 "so a script's\n`exec 3>&1` frees the lock while the script runs.\n",
+		EXAMPLE("run a backup unless one is running, and expect a success each day.",
+			"lokt guard backup --try --overdue-after 26h -- ./backup.sh"),
+		.about = about,
+		.notes = notes,
 		FLAGS(flags),
 		.takes_command = true,
 	};

@@ -125,6 +125,8 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 	};
 	struct args args = {.command = "jobs",
 		.synopsis = "[NAME | 'PREFIX*']… [--all | --trouble] [--json | --html]",
+		EXAMPLE("show only the jobs that have failed or are overdue.",
+			"lokt jobs --trouble"),
 		.about =
 			"Shows what is watched, declared, in use or frozen, or ran in the last "
 			"day.\n"

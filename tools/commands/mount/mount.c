@@ -299,6 +299,7 @@ int mount_main(int argc, char **argv)
 	};
 	struct args args = {.command = "mount",
 		.synopsis = "[DIR] [-o OPTIONS] [--boot]",
+		EXAMPLE("start the service, or check that it runs.", "lokt mount"),
 		.about = "Starts a lock service of your own at ~" SETUP_OWN_POINT
 			 ", or as root one for\n"
 			 "all users at " SETUP_POINT

@@ -288,6 +288,7 @@ int unmount_main(int argc, char **argv)
 	};
 	struct args args = {.command = "unmount",
 		.synopsis = "[DIR] [--force]",
+		EXAMPLE("end the service that your commands use.", "lokt unmount"),
 		.about =
 			"Ends a lock service, also for later boots, and lists what is still held.\n"
 			"Leases, freezes and files are kept for the next mount. Exits with 2 if a\n"

@@ -118,6 +118,7 @@ int export_main(int argc, char **argv)
 	const struct flag flags[] = {FLAG_MOUNT(&where)};
 	struct args args = {.command = "export",
 		.synopsis = ">FILE",
+		EXAMPLE("save the state of the mount.", "lokt export >locks.json"),
 		.about = "Writes the leases, cooldowns, freezes, watches, declarations, files/\n"
 			 "and next token of the mount as JSON, for lokt import on another mount\n"
 			 "or as a backup. It needs an admin.\n",

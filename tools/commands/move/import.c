@@ -228,6 +228,7 @@ int import_main(int argc, char **argv)
 	const struct flag flags[] = {FLAG_MOUNT(&where)};
 	struct args args = {.command = "import",
 		.synopsis = "FILE|-",
+		EXAMPLE("load what lokt export has saved.", "lokt import locks.json"),
 		.about = "Adds the leases, cooldowns, freezes, watches, declarations and files\n"
 			 "that lokt export has written to the mount, and makes its tokens jump\n"
 			 "ahead. A damaged FILE or a conflict changes nothing. An interrupted\n"

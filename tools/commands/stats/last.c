@@ -82,6 +82,8 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 	};
 	struct args args = {.command = "last",
 		.synopsis = "NAME… [--within DUR] [--json | --metrics]",
+		EXAMPLE("test whether a backup has succeeded in the last 26 hours.",
+			"lokt last backup --within 26h"),
 		.about = "Shows the last run of each name that has ended. Exits with 0 if all\n"
 			 "succeeded, with 2 if one did not, or else with 3 if one is unknown.\n",
 		FLAGS(flags)};

@@ -151,6 +151,7 @@ int top_main(int argc, char **argv)
 	};
 	struct args args = {.command = "top",
 		.synopsis = "[PATH] [--json]",
+		EXAMPLE("watch all locks; q quits.", "lokt top"),
 		.about = "Shows holders, waiters, freezes, jobs in trouble and events live; ? "
 			 "lists the\n"
 			 "keys. Without a terminal it prints the table once. A PATH sets the "
