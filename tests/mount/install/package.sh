@@ -7,6 +7,12 @@
 need jq findmnt
 own_mounts
 
+# A machine without Debian's tools learns what installs them.
+mkdir bare
+for program in cp dirname git mkdir mktemp rm tar; do ln -s "$(type -P $program)" bare; done
+refute "a package without dpkg-dev" eval 'PATH=$T/bare "$lib_tree/tools/package" "$T" >said 2>&1'
+same "its message" "tools/package: Debian's tools for packages are missing; \`tools/deps package\` installs them" "$(<said)"
+
 package_build
 check "it can be unpacked" dpkg-deb -R "$package" "$T/root"
 usr=$T/root/usr
