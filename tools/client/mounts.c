@@ -185,6 +185,21 @@ static void point_append(char *list, size_t room, const char *point)
 /* The kernel escapes blanks in paths, so only the type and the source can match. */
 #define SOURCE_IS(line, source) (strstr(line, " - " MOUNT_TYPE " " source " ") != NULL)
 
+bool mounts_is_open(const char *point)
+{
+	struct mount_line mounted;
+
+	return mounts_find(point, &mounted) && (mounted.owner == geteuid() || mounted.allow_other);
+}
+
+bool mounts_is_private(const char *point)
+{
+	mounts_each(walk)
+		if (strcmp(walk.at.point, point) == 0 && SOURCE_IS(walk.line, MOUNT_PRIVATE))
+			return true;
+	return false;
+}
+
 /* Returns true for a mount of root for all users. */
 static bool is_roots(const struct mount_walk *walk)
 {

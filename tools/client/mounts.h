@@ -17,6 +17,12 @@
  * if it is a lokt mount. Otherwise `mounted` describes the mount that is there; its point is "" if that is unknown. */
 bool mounts_find(const char *path, struct mount_line *mounted);
 
+/* Returns true if the lokt mount at `point` is the caller's, or serves all users. No daemon is asked. */
+bool mounts_is_open(const char *point);
+
+/* Returns true if the mount at `point` has the source MOUNT_PRIVATE. */
+bool mounts_is_private(const char *point);
+
 /* Returns true if the absolute `path` is the mount point `point`, or lies below it. */
 bool mounts_is_within(const char *path, const char *point);
 

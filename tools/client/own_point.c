@@ -86,18 +86,34 @@ bool own_systemd_is_usable(void)
 	const struct passwd *user = getpwuid(geteuid());
 	char account[PATH_MAX], home[PATH_MAX];
 
-	if (geteuid() == 0 || !user || !setup_home() || access("/run/systemd/system", F_OK) != 0)
+	if (geteuid() == 0 || !user || !setup_home() || !systemd_runs())
 		return false;
 	path_resolve(account, user->pw_dir);
 	path_resolve(home, setup_home());
 	return strcmp(account, home) == 0;
 }
 
-/* lokt unmount undoes --boot, so the advice repeats that flag. The mount also returns if the folder has other files. */
+/* The mount also returns if the folder has other files. */
+#define MOVE "%s unmount ~" SETUP_OWN_POINT " && rmdir ~" SETUP_OWN_POINT " ~/.local/mnt; %s mount"
+#define LINGER "sudo loginctl enable-linger %s && "
+
+void own_linger_advise(char *out, size_t room, const char *point)
+{
+	char name[WORD_QUOTED], word[WORD_QUOTED], known[PATH_MAX];
+	const char *lokt = remount_words("lokt", false);
+
+	word_quote(name, own_user_name());
+	if (own_point_is_in_home(point))
+		snprintf(out, room, LINGER MOVE " --boot", name, lokt, lokt);
+	else
+		snprintf(out, room, LINGER "%s mount --boot %s", name, lokt,
+			word_quote(word, own_point_spell(known, point)));
+}
+
+/* lokt unmount undoes --boot, so the advice repeats that flag. */
 void own_point_advise(char *out, size_t room, const char *point)
 {
-	char instance[INSTANCE_MAX + 1], wanted[PATH_MAX];
-	char name[WORD_QUOTED], first[WORD_QUOTED + 128] = "";
+	char instance[INSTANCE_MAX + 1], wanted[PATH_MAX], line[REMOUNT_TEXT];
 	const char *lokt = remount_words("lokt", false);
 	struct stat st;
 
@@ -106,13 +122,12 @@ void own_point_advise(char *out, size_t room, const char *point)
 		return;
 	snprintf(wanted, sizeof(wanted), OWN_WANTS "/" OWN_PREFIX "%s.service", setup_home(),
 		instance);
-	if (!own_systemd_lingers())
-		snprintf(first, sizeof(first),
-			"first run " OWN_LINGER ", then: ", word_quote(name, own_user_name()));
-	text_append_whole(out, room,
-		", or move the mount: %s%s unmount ~" SETUP_OWN_POINT " && rmdir ~" SETUP_OWN_POINT
-		" ~/.local/mnt; %s mount%s",
-		first, lokt, lokt, lstat(wanted, &st) == 0 ? " --boot" : "");
+	if (own_systemd_lingers())
+		snprintf(line, sizeof(line), MOVE "%s", lokt, lokt,
+			lstat(wanted, &st) == 0 ? " --boot" : "");
+	else
+		own_linger_advise(line, sizeof(line), point);
+	text_append_whole(out, room, ", or move the mount: %s", line);
 }
 
 /* A backup that failed in the mount has only some of its folders. A mount refuses a malformed name with another errno, also if

@@ -20,9 +20,6 @@
 #define OWN_IN_HOME "the mount lies in your home, where it makes backups fail"
 #define POINT_COPY "is a restored copy of a mount, whose locks exclude nobody"
 
-/* The step that turns on lingering, for a user's name. Without polkit only root may do that. */
-#define OWN_LINGER "loginctl enable-linger %s (with sudo if that is denied)"
-
 /* Writes the path of ~/.local/mnt. Returns false for root, and for a user without a home. */
 bool own_point_link(char link[PATH_MAX]);
 
@@ -44,6 +41,10 @@ bool own_systemd_lingers(void);
 /* Returns true if systemd runs, and HOME is the home of this ordinary user's account. Otherwise a command must leave the
  * user's systemd and lingering alone. */
 bool own_systemd_is_usable(void);
+
+/* Writes one command line for a user whose systemd does not linger. It turns lingering on as root, which needs no polkit, moves
+ * the mount at `point` out of the home, and has it mounted at boot. */
+void own_linger_advise(char *out, size_t room, const char *point);
 
 /* Writes what to do about a mount for which own_point_is_in_home(). */
 void own_point_advise(char *out, size_t room, const char *point);

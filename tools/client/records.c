@@ -111,6 +111,15 @@ const cJSON *records_find(const cJSON *records, const char *name, int64_t uid)
 	return own;
 }
 
+int records_count_watches(const cJSON *records)
+{
+	int count = 0;
+
+	json_each(record, records, "jobs")
+		count += json_object(record, "watch") != NULL;
+	return count;
+}
+
 int64_t record_time_ms(const cJSON *object, const char *key)
 {
 	char quoted[40];

@@ -34,6 +34,9 @@ bool records_lack_acks(char out[RECORDS_TEXT], const struct mount *mount);
 /* Returns the record that has the watch of one job, if there is one: that of a declared watch, or else the user's own, or NULL. */
 const cJSON *records_find(const cJSON *records, const char *name, int64_t uid);
 
+/* Returns the number of records in jobs.json that have a watch. `records` may be NULL. */
+int records_count_watches(const cJSON *records);
+
 /* Returns a member that is a time, in milliseconds since 1970, or 0 if it is null or missing. */
 int64_t record_time_ms(const cJSON *object, const char *key);
 

@@ -24,9 +24,8 @@
 #define INSTANCES SETUP_UNIT "?*.service"
 
 /* See systemd.unit(5). Drop-ins and state directories also stay when an instance is no longer used. */
-#define ENABLED                                                                                    \
-	"{/{etc,run,usr/local/lib,usr/lib}/systemd/system/*.{wants,requires}/,"                    \
-	"/run/systemd/units/invocation:}" INSTANCES
+#define WANTS "/{etc,run,usr/local/lib,usr/lib}/systemd/system/*.{wants,requires}/"
+#define ENABLED "{" WANTS ",/run/systemd/units/invocation:}" INSTANCES
 #define EDITED "/{etc,run}/systemd/system/" INSTANCES "{,.d}"
 
 void path_resolve(char out[PATH_MAX], const char *path)
@@ -224,6 +223,26 @@ enum setup_kind setup_find(struct setup *setup, const char *path)
 	else if (unit_find(setup, SETUP_STATES "mnt-lokt/") || unit_find(setup, SETUP_STATES "*/"))
 		setup->kind = SETUP_STATE;
 	return setup->kind;
+}
+
+bool setup_is_at_boot(const char *point)
+{
+	struct setup setup = {0};
+
+	path_resolve(setup.path, point);
+	return unit_find(&setup, WANTS INSTANCES) || (fstab_find(&setup) && setup.at_boot);
+}
+
+bool setup_is_noted(const char *point)
+{
+	char noted[PATH_MAX];
+
+	return note_read(noted, true) == IN_USE && strcmp(noted, point) == 0;
+}
+
+bool systemd_runs(void)
+{
+	return access("/run/systemd/system", F_OK) == 0; /* as sd_booted(3) */
 }
 
 const char *setup_home(void)

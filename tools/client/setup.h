@@ -36,6 +36,12 @@ enum setup_kind setup_find(struct setup *setup, const char *path);
  * count once a user has a note of their own. Returns setup::kind. */
 enum setup_kind setup_find_default(struct setup *setup);
 
+/* Returns true if an enabled instance or a line of /etc/fstab mounts at `point` at each boot. */
+bool setup_is_at_boot(const char *point);
+
+/* Returns true if root's note has `point`, which means that root has started that mount with lokt mount. */
+bool setup_is_noted(const char *point);
+
 /* Notes that this user's commands use the mount at `point`, so that lokt mount returns there. */
 void setup_note(const char *point);
 
@@ -44,6 +50,9 @@ void setup_note_end(const char *point);
 
 /* Writes the mount point of that set-up, or else this user's noted or usual one. Returns false if that needs a home and there is none. */
 bool setup_default_point(char point[PATH_MAX]);
+
+/* Returns true if systemd has booted this machine. */
+bool systemd_runs(void);
 
 /* Returns this user's home, by HOME or else by the user database, or NULL. */
 const char *setup_home(void);

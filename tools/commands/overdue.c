@@ -9,6 +9,7 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "base/output.h"
+#include "client/boot.h"
 #include "client/caller.h"
 #include "client/declared.h"
 #include "client/mount.h"
@@ -76,8 +77,8 @@ void overdue_unit_warn(const char *name, int64_t ms)
 			overdue_text, time);
 }
 
-/* `record` has the name's watch, or is NULL. No request changes a declared watch. */
-static void watch_announce(const char *name, const cJSON *record, const struct request *request,
+/* `record` has the name's watch, or is NULL. No request changes a declared watch. Returns true if a watch begins. */
+static bool watch_announce(const char *name, const cJSON *record, const struct request *request,
 	bool lease, bool hints)
 {
 	const int64_t old_ms = watch_ms(record);
@@ -90,6 +91,17 @@ static void watch_announce(const char *name, const cJSON *record, const struct r
 		begin_say(name, request, lease);
 	if (hints && old_ms && old_ms != request->overdue_ms && !lease)
 		counts_say(name, old_ms, new_ms);
+	return !old_ms && new_ms;
+}
+
+static void reboot_warn(const struct mount *mount)
+{
+	char *text = mount_summary(mount);
+	cJSON *summary = text ? json_parse(text) : NULL;
+
+	boot_hint(mount->root, summary);
+	cJSON_Delete(summary);
+	free(text);
 }
 
 /* This comes before the request, since the watch stays if the user interrupts the wait. It reads all records, because a
@@ -102,13 +114,16 @@ static void watches_announce(
 	const struct policy policy = {.records = records};
 	char name[NAME_MAX_LEN + 1];
 	struct caller caller;
+	bool begins = false;
 
 	caller_find(&caller, mount, NULL);
 	for (const char *names = request->names; known && names_next(&names, name);)
 		if (!policy_declared(&policy, name) || !declared_bars(mount, name))
-			watch_announce(name, records_find(records, name, caller.uid), request,
-				lease, hints);
+			begins |= watch_announce(name, records_find(records, name, caller.uid),
+				request, lease, hints);
 	cJSON_Delete(records);
+	if (begins && hints)
+		reboot_warn(mount);
 }
 
 void overdue_prepare(const struct mount *mount, struct request *request, bool lease, bool quiet)

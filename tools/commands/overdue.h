@@ -23,8 +23,8 @@ extern const char *overdue_text;
 	}
 
 /* Call it before the request. If the daemon would refuse the option, warns and takes it out of `request`. Unless `quiet`,
- * a terminal learns of a new watch, and of one that the run lacks or changes. With `lease` the user must report each
- * run's outcome. */
+ * a terminal learns of a new watch, and of one that the run lacks or changes. At a new watch it also learns if the mount
+ * would not come back after a reboot. With `lease` the user must report each run's outcome. */
 void overdue_prepare(const struct mount *mount, struct request *request, bool lease, bool quiet);
 
 /* Call it when a watch gets the new time `ms`. Warns if the flag has the unit M, which is a month for systemd. */

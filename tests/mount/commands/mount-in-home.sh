@@ -41,8 +41,27 @@ mkdir -p /run/systemd/system
 ln -s /bin/false "$T/bin/loginctl"
 ln -s /bin/false "$T/bin/systemctl"
 at_home 0 rm -r "$T/home/.local"
+remedy='sudo loginctl enable-linger ada && lokt unmount ~/.local/mnt/lokt && rmdir ~/.local/mnt/lokt ~/.local/mnt; lokt mount --boot'
+
+# offers PATTERN: the report of the mount is followed by one message, which matches and ends with the remedy.
+offers() {
+	mapfile -t lines < <(grep -v '^loktfs: read the log' "$T/said")
+	# shellcheck disable=SC2053 # a pattern
+	[[ ${#lines[@]} = 2 && ${lines[0]} = Lokt*" serves you"* && ${lines[1]} = lokt:\ $1": $remedy" ]] ||
+		fail "the mount says: $(<"$T/said")"
+}
+
 at_home 0 lokt mount
-mapfile -t lines <"$T/said"
-[[ ${#lines[@]} = 2 && ${lines[0]} = "Lokt now serves you"* && ${lines[1]} = *"enable-linger ada"*"lokt unmount"*"lokt mount" ]] ||
-	fail "the first mount says: $(<"$T/said")"
+offers 'the mount is ready*exclude ~/.local/mnt*'
+at_home 1 lokt mount --boot
+offers 'cannot mount at boot*'
+at_home 0 lokt doctor
+told "$remedy"
+at_home 0 lokt unmount
+at_home 1 lokt mount --boot
+offers 'cannot mount at boot*'
+at_home 0 lokt unmount
+
+at_home 1 lokt mount --boot "$T/home/locks"
+told ": sudo loginctl enable-linger ada && lokt mount --boot $T/home/locks"
 at_home 0 lokt unmount

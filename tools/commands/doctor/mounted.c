@@ -1,4 +1,4 @@
-/* Where the mount is, and whether it answers. */
+/* Where the mount is, whether it answers, and whether it comes back after a reboot. */
 #include "doctor.h"
 
 #include <errno.h>
@@ -8,10 +8,12 @@
 
 #include "base/duration.h"
 #include "base/json.h"
+#include "client/boot.h"
 #include "client/mounts.h"
 #include "base/output.h"
 #include "client/own_point.h"
 #include "client/process.h"
+#include "client/records.h"
 #include "client/remount.h"
 #include "client/setup.h"
 #include "client/timed_call.h"
@@ -67,13 +69,15 @@ static void named_find(struct doctor *doctor, const char *name)
 	free(real);
 }
 
-/* Looks for any. */
+/* Looks for any. Another user's closed mount counts only if there is no other, as for all commands. */
 static void any_find(struct doctor *doctor)
 {
 	char todo[FINDING_TEXT];
 	struct mounts all;
 
-	mounts_search(&all, NULL);
+	mounts_search(&all, mounts_is_open);
+	if (all.count == 0)
+		mounts_search(&all, NULL);
 	if (all.count == 0)
 		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(doctor, todo, NULL, false),
 			"there is no mount of type " MOUNT_TYPE "%s%.300s",
@@ -177,6 +181,22 @@ static void point_check(struct doctor *doctor, const char *name)
 	}
 }
 
+/* Warns if the next reboot would stop watched jobs. */
+static void boot_check(struct doctor *doctor)
+{
+	char advice[REMOUNT_TEXT], todo[FINDING_TEXT] = "";
+
+	if (!doctor->status || !boot_is_forgotten(advice, doctor->mount.root, doctor->status))
+		return;
+	cJSON *records = records_read(&doctor->mount, NULL);
+
+	if (!text_append_whole(todo, sizeof(todo), "%s", advice))
+		strcpy(todo, "run lokt mount --boot");
+	if (records_count_watches(records) > 0)
+		doctor_add(doctor, LEVEL_WARN, "boot", todo, BOOT_FORGOTTEN);
+	cJSON_Delete(records);
+}
+
 void mounted_check(struct doctor *doctor, const char *flag)
 {
 	const char *name = flag ? flag : getenv("LOKT_MOUNT");
@@ -191,4 +211,5 @@ void mounted_check(struct doctor *doctor, const char *flag)
 	doctor_add(doctor, LEVEL_OK, "mount", "", "%.300s is of type " MOUNT_TYPE "%s",
 		doctor->mount.root, doctor->allow_other ? ", for all users" : "");
 	answer_check(doctor);
+	boot_check(doctor);
 }

@@ -12,6 +12,7 @@
 #include "base/prose.h"
 #include "base/user.h"
 #include "change.h"
+#include "client/boot.h"
 #include "client/freeze.h"
 #include "client/name.h"
 #include "client/records.h"
@@ -247,6 +248,12 @@ static bool board_print(const struct question *question, const struct job_rows *
 	return true;
 }
 
+static void reboot_warn(const struct sample *sample)
+{
+	if (hints_are_wanted() && records_count_watches(sample->records) > 0)
+		boot_hint(sample->point, sample->status);
+}
+
 /* Prints the rows. Returns the exit code, which is CODE_ERROR if the board is not known to be right. */
 static int rows_answer(
 	const struct question *question, const struct sample *sample, struct job_rows *rows)
@@ -259,6 +266,8 @@ static int rows_answer(
 		say("cannot show the jobs: %s", strerror(ENOMEM));
 		return CODE_ERROR;
 	}
+	if (!question->trouble && !question->json)
+		reboot_warn(sample);
 	if (!sample->current)
 		return CODE_ERROR;
 	if (question->trouble && rows->count > 0)

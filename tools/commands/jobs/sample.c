@@ -55,6 +55,7 @@ static bool mount_refuses(const struct mount *mount)
 static char *sample_write(const struct mount *mount)
 {
 	const bool current = cluster_confirm(mount, "@all") != CURRENT_UNKNOWN;
+	const char *point = cJSON_PrintUnformatted(cJSON_CreateString(mount->root));
 	char path[PATH_MAX], *text = NULL;
 	char *status = mount_status_path(mount, NULL, path) == 0 ? json_slurp(path) : NULL;
 	char *records =
@@ -64,8 +65,10 @@ static char *sample_write(const struct mount *mount)
 		refusal_say(mount, DEED_READ, "jobs", errno, 0);
 	else if (!records || !strstr(records, "\"jobs\":["))
 		lack_say(mount, status, records);
-	else if (asprintf(&text, "{\"current\":%s,\"refuses\":%s,\"status\":%s,\"records\":%s}",
-			 current ? "true" : "false",
+	else if (asprintf(&text,
+			 "{\"point\":%s,\"current\":%s,\"refuses\":%s,\"status\":%s,\"records\":%"
+			 "s}",
+			 point ? point : "null", current ? "true" : "false",
 			 current && mount_refuses(mount) ? "true" : "false", status, records) < 0)
 		refusal_say(mount, DEED_READ, "jobs", ENOMEM, 0);
 	else
@@ -143,6 +146,7 @@ bool sample_take(struct sample *sample, const char *where)
 		failure_say(sample, EBADMSG);
 	sample->status = cJSON_DetachItemFromObjectCaseSensitive(all, "status");
 	sample->records = cJSON_DetachItemFromObjectCaseSensitive(all, "records");
+	snprintf(sample->point, sizeof(sample->point), "%s", json_text(all, "point"));
 	sample->refuses = json_true(all, "refuses");
 	sample->current = json_true(all, "current");
 	cJSON_Delete(all);

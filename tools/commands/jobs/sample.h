@@ -2,6 +2,7 @@
 #ifndef TOOLS_JOBS_SAMPLE_H
 #define TOOLS_JOBS_SAMPLE_H
 
+#include <limits.h>
 #include <stdbool.h>
 
 #include <cjson/cJSON.h>
@@ -10,6 +11,7 @@
 
 struct sample {
 	cJSON *status, *records; /* status.json and jobs.json; owned */
+	char point[PATH_MAX];    /* where the mount is */
 	bool current;            /* false: this host is cut off, and shows its last state */
 	bool refuses;            /* the mount is current, but grants no lock */
 	char said[SAMPLE_SAID];  /* the messages of sample_take(), as one line */

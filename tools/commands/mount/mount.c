@@ -23,8 +23,6 @@
 #include "own_unit.h"
 #include "service.h"
 
-#define ENDS_AT_LOGOUT "without lingering the mount ends at your logout"
-
 /* Of two commands at once, the second must not take the first one's new mount for the dead one. The lock ends with this
  * process. Where it cannot be had, loktfs still refuses a second daemon. */
 static void turn_await(void)
@@ -49,13 +47,6 @@ static bool is_serving(const char *point)
 	return launch.state == POINT_SERVING;
 }
 
-static bool is_meant_for_us(const char *point)
-{
-	struct mount_line mounted;
-
-	return mounts_find(point, &mounted) && (mounted.owner == geteuid() || mounted.allow_other);
-}
-
 /* Chooses the mount point if none is named. Returns false after a message. */
 static bool point_choose(char point[PATH_MAX])
 {
@@ -64,7 +55,7 @@ static bool point_choose(char point[PATH_MAX])
 
 	mounts_search(&mounts, is_serving);
 	if (mounts.count == 0)
-		mounts_search(&mounts, is_meant_for_us);
+		mounts_search(&mounts, mounts_is_open);
 	strcpy(point, mounts.first.point);
 	if (mounts.count > 0 || (!setup_find_default(&setup) && own_unit_find(point)) ||
 		setup_default_point(point))
@@ -211,19 +202,29 @@ static void copy_advise(const char *point)
 	say("%s " POINT_COPY "; %s", point, advice);
 }
 
-/* Says in one message if a new mount lies in the way of a backup, or will not last. */
-static void start_advise(const char *point)
+/* Says in one message if a new mount lies in the way of a backup, or will not last. Without lingering one line mends both. If
+ * --boot was refused for that, its message has had the line. */
+static void start_advise(const char *point, bool boot)
 {
-	const bool ends = own_unit_ends_at_logout(point);
-	char advice[REMOUNT_TEXT], name[WORD_QUOTED];
+	const bool in_home = own_point_is_in_home(point), ends = own_unit_ends_at_logout(point);
+	char advice[REMOUNT_TEXT];
 
-	if (own_point_is_in_home(point)) {
+	if (!own_systemd_is_usable() || own_systemd_lingers()) {
 		own_point_advise(advice, sizeof(advice), point);
-		say("%s" OWN_IN_HOME "; %s", ends ? ENDS_AT_LOGOUT ", and " : "", advice);
-	} else if (ends) {
-		say(ENDS_AT_LOGOUT "; to keep it, run " OWN_LINGER,
-			word_quote(name, own_user_name()));
+		if (in_home)
+			say(OWN_IN_HOME "; %s", advice);
+		return;
 	}
+	if (boot)
+		return;
+	own_linger_advise(advice, sizeof(advice), point);
+	if (in_home)
+		say("the mount is ready, and lasts until %s; exclude ~/.local/mnt from backups, or "
+		    "move it out of your home and keep it for good with: %s",
+			ends ? "your logout" : "the next reboot", advice);
+	else if (ends)
+		say("the mount is ready, and lasts until your logout; keep it for good with: %s",
+			advice);
 }
 
 static int mount_provide(struct launch *launch, bool named, bool boot)
@@ -281,7 +282,7 @@ static int mount_run(struct launch *launch, const char *where, bool boot)
 	if (launch->state != POINT_SERVING)
 		copy_advise(launch->point);
 	else if (started)
-		start_advise(launch->point);
+		start_advise(launch->point, boot);
 	return code;
 }
 

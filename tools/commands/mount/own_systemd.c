@@ -30,15 +30,6 @@ bool own_systemd_linger(void)
 	return on;
 }
 
-void own_systemd_refusal_say(const char *failed)
-{
-	char name[WORD_QUOTED];
-
-	say("%s: your services may not run without a login; an admin can allow that with: sudo "
-	    "loginctl enable-linger %s",
-		failed, word_quote(name, own_user_name()));
-}
-
 /* systemctl finds the private socket of the user's systemd by this variable, and then needs no bus. */
 bool own_systemd_do(const char *verb, const char *unit)
 {
@@ -82,7 +73,7 @@ static bool target_fill(const char *target, const char *point)
 
 bool own_point_provide(char point[PATH_MAX])
 {
-	char link[PATH_MAX], target[PATH_MAX], known[PATH_MAX];
+	char link[PATH_MAX], target[PATH_MAX], known[PATH_MAX], name[WORD_QUOTED];
 	struct stat st;
 	const bool is_new =
 		own_point_link(link) && own_point_is_in_home(point) && lstat(link, &st) != 0;
@@ -100,7 +91,9 @@ bool own_point_provide(char point[PATH_MAX])
 	if (filled && mounts_is_within(point, target))
 		return true;
 	if (usable && !own_systemd_lingers())
-		own_systemd_refusal_say("cannot keep a mount outside your home");
+		say("cannot keep a mount outside your home: " OWN_NO_LINGERING
+		    "; an admin can allow that with: sudo loginctl enable-linger %s",
+			word_quote(name, own_user_name()));
 	say("cannot mount at %s: the link %s leads to no runtime directory of yours; remove the "
 	    "link, and repeat this; if another machine shares this home, keep the link, and name "
 	    "another folder: lokt mount ~/.local/lokt",

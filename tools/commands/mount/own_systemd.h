@@ -8,8 +8,8 @@
 /* Turns lingering on if it is off, and says so. Returns false, silently, if that is refused. */
 bool own_systemd_linger(void);
 
-/* Reports that refusal, in a message that begins with `failed`. */
-void own_systemd_refusal_say(const char *failed);
+/* How a message explains that refusal. */
+#define OWN_NO_LINGERING "your services may not run without a login"
 
 /* Runs `systemctl --user VERB UNIT`, silently. `unit` may be NULL. */
 bool own_systemd_do(const char *verb, const char *unit);

@@ -16,6 +16,7 @@
 #include "base/output.h"
 #include "base/spelling.h"
 #include "base/system.h"
+#include "client/boot.h"
 #include "client/own_point.h"
 #include "client/setup.h"
 #include "own_systemd.h"
@@ -173,18 +174,20 @@ bool own_unit_answer(struct launch *launch, const char *point, int *code)
 
 bool own_unit_add(const char *point)
 {
-	char words[2][WORD_QUOTED], wants[PATH_MAX];
+	char advice[REMOUNT_TEXT], wants[PATH_MAX];
 	struct own_unit unit;
 
 	if (!unit_locate(&unit, point) || geteuid() == 0 || !systemd_runs() ||
 		!(own_systemd_is_usable() || own_systemd_lingers())) {
-		say("cannot mount at boot: systemd does not run, or has no unit for this; add this "
-		    "line with crontab -e: @reboot %s mount %s",
-			word_quote(words[0], unit.self), word_quote(words[1], unit.point));
+		boot_cron_advise(advice, point);
+		say("cannot mount at boot: systemd does not run, or has no unit for this; %s",
+			advice);
 		return false;
 	}
 	if (!own_systemd_linger()) {
-		own_systemd_refusal_say("cannot mount at boot");
+		own_linger_advise(advice, sizeof(advice), point);
+		say("cannot mount at boot yet: " OWN_NO_LINGERING "; this line mends that: %s",
+			advice);
 		return false;
 	}
 	if (!unit_write(&unit))

@@ -9,9 +9,6 @@
 
 #define UNIT_ROOM (INSTANCE_MAX + 32)
 
-/* Returns true if systemd has booted this machine. */
-bool systemd_runs(void);
-
 /* Writes the name of a unit for the mount point `point`. Returns NULL if the name would be too long. */
 const char *unit_name(char unit[UNIT_ROOM], const char *prefix, const char *point);
 

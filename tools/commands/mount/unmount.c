@@ -128,10 +128,8 @@ static int watches_count(const struct mount *mount, const cJSON *status)
 {
 	cJSON *records =
 		status && !json_object(status, "cluster") ? records_read(mount, NULL) : NULL;
-	int count = 0;
+	const int count = records_count_watches(records);
 
-	json_each(record, records, "jobs")
-		count += json_object(record, "watch") != NULL;
 	cJSON_Delete(records);
 	return count;
 }
