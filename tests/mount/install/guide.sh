@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Every block of the guide runs as it stands and prints what the guide shows, for an ordinary user and for root.
-# harness/transcript.py has the rules. Only tools/install is left out: readme.sh and root-install.sh run that.
+# harness/transcript.py has the rules. readme.sh and root-install.sh run tools/install, package.sh the package, and first-day.sh
+# the timer.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
@@ -8,7 +9,7 @@ need python3 flock hostname
 guide=$lib_tree/tools/docs/README.md
 # A job in the background is a stand-in, so that no check depends on the time. boot.sh tests --boot.
 # The crontab's line runs too, so the board has one more run of the backup.
-rules=(--skip 'tools/install' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
+rules=(--skip 'tools/(install|package)|systemctl --user' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
 	--replace ' --boot(\n.*)\nIt comes back.*' '\1' --replace '(backup +ok +)\.' '\1..')
 # The guide shows a terminal, where `declare` leaves out the columns that are empty.
 rules+=(--replace '(--group web\n.*FREEZE)\n(.*)' '\1 SLOTS OVERDUE\n\2 - -' --replace '(SLOTS)\n(.*)' '\1 OVERDUE\n\2 -')
@@ -35,7 +36,7 @@ follow() {
 for command in guard lock unlock freeze unfreeze wait stats jobs last audit mount declare; do "$LOKT" $command --help; done >help
 while read -r flag; do
 	check "lokt has no flag $flag" grep -qE -e "$flag([ ,]|$)" help
-done < <(grep -oE -e '--[a-z][a-z-]+' "$guide" | sort -u)
+done < <(grep -v '^systemctl' "$guide" | grep -oE -e '--[a-z][a-z-]+' | sort -u)
 
 # The user's systemd does not serve this HOME.
 in_home=(--replace '(serves you at .*)' '\1\nlokt: the mount lies in your home, …')

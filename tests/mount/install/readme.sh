@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The README's blocks, as they stand, for an ordinary user with a blank in the home's path. Its transcripts must print what they show.
 # tools/install is real, and the test stands in for sudo. tools/quickstart and tools/test are not run again from here.
-# cluster-manual.sh runs the line that joins a cluster.
+# cluster-manual.sh runs the line that joins a cluster, and first-day.sh those that need systemd.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
@@ -43,7 +43,7 @@ check "the manual" test -s "$home/.local/share/man/man1/lokt.1"
 # All between the install and the removal, from top to bottom. The mosaic is smaller, so that it ends soon.
 name=$(id -un "$user")
 typed=$(env -i -C "$tree" HOME="$home" USER="$name" PATH="$(shell "$path; echo \"\$PATH\"")" TMPDIR="$T" PYTHONUTF8=1 \
-	python3 "$lib_tree/tests/harness/transcript.py" "$lib_tree/README.md" --skip '^tools/install|cluster=prod' \
+	python3 "$lib_tree/tests/harness/transcript.py" "$lib_tree/README.md" --skip '^tools/install|--boot|loginctl' \
 	--replace '(\$ lokt demo mosaic)' '\1 --grid 8x8 --workers 8' --replace '2304 tiles' '64 tiles' \
 	--replace '\bada\b' "$name" --launcher "setpriv --reuid=$user --regid=$user --clear-groups") || fail "the README is wrong"
 same "commands that were typed" 11 "$typed"
