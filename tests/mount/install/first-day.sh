@@ -1,0 +1,139 @@
+#!/usr/bin/env bash
+# The first day of a user with sudo, on a booted Debian 13 without polkit. Ada types the lines of the README and the guide. Her
+# watched cron job and her timer run, fail, are explained, and run again after a reboot. Bob begins with a plain lokt mount.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/debian-lib.sh" || exit 1
+. "$lib_tree/tests/harness/guest-lib.sh" || exit 1
+. "$lib_tree/tests/harness/login-lib.sh" || exit 1
+
+need git systemd-nspawn nsenter pgrep
+git -C "$lib_tree" rev-parse HEAD >/dev/null 2>&1 || skip "this is no checkout"
+debian_make trixie sudo
+mkdir "$DEBIAN/srv/lokt"
+git -C "$lib_tree" archive HEAD | tar -x -C "$DEBIAN/srv/lokt" || fail "cannot copy the last commit"
+# The guest has no network, so it gets the packages now that tools/install would ask for.
+debian_run root >said 2>&1 <<'END' || skip "cannot make a Debian 13: $(tail -n 1 said)"
+set -e
+apt-get -qq update
+DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends libpam-systemd dbus-user-session dbus cron
+/srv/lokt/tools/deps build
+END
+guest_adopt "$DEBIAN"
+guest_mask {apt-daily,apt-daily-upgrade,dpkg-db-backup}.timer
+echo UserStopDelaySec=0 >>"$G/etc/systemd/logind.conf"
+check "the second user" chroot "$G" useradd -m -s /bin/bash bob
+echo 'ada,bob ALL=(ALL) NOPASSWD: ALL' | install -m 440 /dev/stdin "$G/etc/sudoers.d/users"
+mkdir -m 1777 "$G/srv/ran"
+
+# Each job notes its run, and fails while the database is down.
+install /dev/stdin "$G/srv/backup.sh" <<'END'
+#!/bin/sh
+[ ! -e /srv/down ] || { echo "${0##*/}: no database" >&2; exit 3; }
+: >"/srv/ran/${0##*/}"
+END
+cp "$G"/srv/{backup,reindex}.sh
+
+readme=$lib_tree/README.md guide=$lib_tree/tools/docs/README.md
+
+# block PAGE TEXT: prints the first block of code that has the text. Of a transcript it prints only the commands.
+block() {
+	awk -v text="$2" '/^```/ { if (found) exit; inside = !inside; typed = $0 == "```console"; lines = ""; next }
+		inside && (!typed || sub(/^\$ /, "")) { lines = lines $0 "\n"; found = found || index($0, text) }
+		END { printf "%s", found ? lines : "false" }' "$1"
+}
+
+# types USER SCRIPT: as `as`, on a terminal. Its input never ends, since script(1) would type a character for that.
+types() {
+	as "$1" "set -o pipefail; script -qec $(printf %q "set -e; $2") /dev/null <> <(:) | tr -d '\r'"
+}
+
+# board_has JOB STATE: ada does not log in for that, since a login would start her systemd.
+board_has() {
+	without_login ada /home/ada/.local/bin/lokt jobs "$1" | grep -E "^$1 +$2 "
+}
+
+# night_comes COMMAND: gives cron a time zone in which it is almost three o'clock, and waits until the command succeeds.
+# A slow start can miss that time, so it tries again.
+night_comes() {
+	local offset
+	for _ in 1 2 3 4 5; do
+		offset=$(((3 * 3600 - 3 - EPOCHSECONDS % 86400 + 86400) % 86400))
+		echo "TZ=UTC-$((offset / 3600)):$((offset / 60 % 60)):$((offset % 60))" >"$G/etc/default/cron"
+		check "cron" inside systemctl restart cron
+		! wait_until 1 eval "$1 || ! sleep 0.1" || return 0
+	done
+	fail "waited in vain for $1: $(without_login ada /home/ada/.local/bin/lokt jobs 2>&1)"
+}
+
+# timer_missed: the timer's last run is long past.
+timer_missed() {
+	check "the timer's last run" without_login ada touch -d 2020-01-01 /home/ada/.local/share/systemd/timers/stamp-reindex.timer
+}
+
+guest_boot || skip "systemd-nspawn cannot boot Debian 13 here: $(tail -n 1 "$T/daemon.log")"
+
+# ---- the README's install, and its session with files ----
+opening=$(block "$readme" tools/install)
+as ada "cd /srv/lokt; export CFLAGS='-O0 -fno-lto'; $(head -n 1 <<<"$opening")"
+path=$(grep 'export PATH=' "$T/ada.said") || fail "it prints no line for the PATH: $(<"$T/ada.said")"
+types ada "$path; $(tail -n +2 <<<"$opening")"
+types ada "ln -s /bin/true deploy.sh; $(block "$readme" leases/deploy)"
+heard ada '"owner":"ada"'
+
+# ---- its cron job. A watch before --boot gets the warning ----
+entry=$(block "$readme" 'guard backup')
+types ada "${entry#*  }"
+heard ada 'does not come back after a reboot.*: lokt mount --boot /mnt/lokt$'
+types ada "$(block "$readme" enable-linger)"
+same "what --boot says" $'Lokt already serves you at /mnt/lokt\nIt comes back after a reboot.' "$(<"$T/ada.said")"
+as ada "crontab <<<'$entry'"
+
+# ---- the guide's timer ----
+as ada "mkdir -p .config/systemd/user
+	echo '$(block "$guide" /srv/reindex.sh)' >.config/systemd/user/reindex.service
+	echo '$(block "$guide" OnCalendar)' >.config/systemd/user/reindex.timer"
+types ada "$(block "$guide" reindex.timer); lokt jobs; lokt doctor"
+refute "a warning after --boot" grep 'after a reboot' "$T/ada.said"
+check "the timer's first run" board_has reindex ok
+rm "$G"/srv/ran/*
+night_comes 'inside test -e /srv/ran/backup.sh'
+
+# ---- both fail, and lokt why leads to the cause ----
+touch "$G/srv/down"
+night_comes 'board_has backup failed'
+timer_missed
+as ada 'systemctl --user restart reindex.timer'
+await "the timer's failure" board_has reindex failed
+as ada 'lokt jobs --trouble || [ $? = 2 ]'
+as ada 'lokt why backup || :'
+heard ada '\| backup.sh: no database'
+as ada 'lokt why reindex || :'
+journal=$(grep -o 'journalctl .*' "$T/ada.said") || fail "why names no command: $(<"$T/ada.said")"
+await "the job's line from $journal" session ada "$journal | grep 'reindex.sh: no database'"
+
+# ---- Bob's first mount works, and its one line mends the rest ----
+check "bob's programs" inside sh -c 'install -D -t ~bob/.local/bin ~ada/.local/bin/lokt ~ada/.local/bin/loktfs && chown -R bob: ~bob'
+types bob 'lokt mount'
+heard bob '^lokt: the mount is ready'
+remedy=$(grep -o 'sudo .*' "$T/bob.said")
+types bob 'lokt guard own -q --overdue-after 26h -- true; lokt mount --boot || :'
+same "the remedy of --boot" "$remedy" "$(grep -o 'sudo .*' "$T/bob.said")"
+types bob "$remedy"
+heard bob 'comes back after a reboot'
+
+# ---- after a reboot both of Ada's jobs run again, without a login ----
+rm "$G/srv/down" "$G"/srv/ran/*
+timer_missed
+guest_reboot
+await "the timer" board_has reindex ok
+night_comes 'board_has backup ok'
+same "the jobs that ran" "backup.sh reindex.sh" "$(cd "$G/srv/ran" && echo *)"
+as ada 'lokt jobs --trouble'
+same "trouble" "" "$(<"$T/ada.said")"
+types bob 'lokt jobs --trouble own; lokt doctor'
+refute "bob's doctor finds a fault" grep -E 'after a reboot|in your home' "$T/bob.said"
+
+# ---- the README's removal ----
+as ada "crontab -r; systemctl --user disable --now reindex.timer; cd /srv/lokt; $(block "$readme" 'install --remove')"
+same "ada's mount" "" "$(inside findmnt -n /mnt/lokt)"
+same "ada's programs and units" "" "$(find "$G/home/ada/"{.local/bin,.config} -name '*lokt*' 2>/dev/null)"
