@@ -10,13 +10,21 @@
 #include "core/base/spec.h"
 #include "inode.h"
 
-#define CARRY_MAGIC 0x374b4b4f4cULL /* a change of the layout raises it, and needs a conversion */
+/* A change of a layout raises its number, and needs a conversion. A 32-bit process may have only
+ * 2 GiB of addresses, so its tables are smaller. */
+#if UINTPTR_MAX > UINT32_MAX
+#define CARRY_MAGIC 0x374b4b4f4cULL /* "LOKK7" */
+#define TABLE_MAX (1ULL << 22)
+#else
+#define CARRY_MAGIC 0x31534b4f4cULL /* "LOKS1" */
+#define TABLE_MAX (1ULL << 19)
+#endif
 
 #define HEAD_SIZE (64ULL << 10)
-#define WAITS_MAX (1ULL << 22)
-#define FILES_MAX (1ULL << 22)
+#define WAITS_MAX TABLE_MAX
+#define FILES_MAX TABLE_MAX
 #define PROPOSED_MAX (1U << 17)
-#define NAMES_MAX (1ULL << 22)
+#define NAMES_MAX TABLE_MAX
 
 #define NAME_SHORT (sizeof(struct carry_name) + CARRY_TEXT_SHORT)
 #define NAME_LONG (sizeof(struct carry_name) + CARRY_TEXT_LONG)

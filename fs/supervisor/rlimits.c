@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <stddef.h>
+#include <stdint.h>
 #include <sys/resource.h>
 #include <syslog.h>
 #include <unistd.h>
@@ -11,6 +12,15 @@
 
 #define RESERVED_MAX 16384 /* descriptors, at 8 bytes of the kernel's memory each */
 
+/* The carry of a 32-bit program is smaller: see carry.c. */
+#if UINTPTR_MAX > UINT32_MAX
+#define FILE_LEAST (2ULL << 30)
+#define ADDRESSES_LEAST (3ULL << 30)
+#else
+#define FILE_LEAST (1ULL << 30)
+#define ADDRESSES_LEAST (1ULL << 30)
+#endif
+
 /* What it takes to begin: spawn.c puts descriptors aside, and a carry is large, though most of it is never touched. */
 static const struct least {
 	int resource;
@@ -18,8 +28,8 @@ static const struct least {
 	const char *what, *flag; /* of ulimit */
 } leasts[] = {
 	{RLIMIT_NOFILE, 128, "open files", "-n"},
-	{RLIMIT_FSIZE, 2ULL << 30, "bytes of a file", "-f"},
-	{RLIMIT_AS, 3ULL << 30, "bytes of address space", "-v"},
+	{RLIMIT_FSIZE, FILE_LEAST, "bytes of a file", "-f"},
+	{RLIMIT_AS, ADDRESSES_LEAST, "bytes of address space", "-v"},
 };
 
 unsigned rlimits_files(void)

@@ -326,8 +326,8 @@ int upgrade_tried(const struct options *options, int carry)
 {
 	if (!carry_fits(carry)) {
 		message(LOG_ERR,
-			"the running server uses an incompatible memory layout; restart it "
-			"instead");
+			"the running server uses an incompatible memory layout; unmount and mount "
+			"again instead");
 		return EXIT_FAILURE;
 	}
 	if (!libfuse_try(options->fuse))

@@ -64,7 +64,7 @@ sed 's/LOKK.\x00\x00\x00/LOKK?\x00\x00\x00/g' "$T/newer" >"$T/odd"
 ! cmp -s "$T/newer" "$T/odd" && chmod +x "$T/odd" || fail "the mark of the layout is not in it"
 mv "$T/newer" "$T/right" && mv "$T/odd" "$T/newer"
 refused_with "another layout"
-grep -q 'restart' "$T/out" || fail "it does not say what to do: $(cat "$T/out")"
+grep -q 'unmount and mount again' "$T/out" || fail "it does not say what to do: $(cat "$T/out")"
 mv "$T/right" "$T/newer"
 check "readable again" "$T/newer" --upgrade "$M"
 lokt_started
