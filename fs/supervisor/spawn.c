@@ -34,7 +34,8 @@ int program_open(void)
 	return open("/proc/self/exe", O_PATH | O_CLOEXEC);
 }
 
-/* Puts the descriptors where the new program looks for them. */
+/* Puts the descriptors where the new program looks for them. The program's own descriptor stays
+ * open until kept_take(), since an emulator such as qemu-user opens the program by /dev/fd. */
 static bool kept_place(const struct kept *kept, int *program)
 {
 	int fds[] = {kept->fuse, kept->carry, kept->lock, kept->ready, *program};
@@ -48,7 +49,7 @@ static bool kept_place(const struct kept *kept, int *program)
 			return false;
 	}
 	*program = fds[4];
-	return true;
+	return fcntl(*program, F_SETFD, 0) == 0;
 }
 
 void become(int program, const char *role, const struct options *options, const struct kept *kept)

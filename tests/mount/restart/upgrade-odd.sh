@@ -99,6 +99,12 @@ done
 lokt_started
 same "the hold" "$token held" "$(jq -rs '"\(.[].token) \(.[].state)"' <&9)"
 
+# An interpreter opens the program by its descriptor, as qemu-user does.
+printf '#!/bin/sh\nexec "$LOKT_REAL" "$@"\n' | install /dev/stdin "$T/interpreted"
+same "through an interpreter" "" "$(upgrade "$T/interpreted")"
+wait_until 10 eval '[ "$(readlink "/proc/$S1/exe") " = "$real" ]' || fail "the supervisor stays an interpreter"
+goes_on "through an interpreter"
+
 # A terminal that is closed just when a server begins is nothing to die of.
 restarts=$(jq .daemon.restarts "$M/status.json")
 same "a hangup" "" "$(upgrade "$(odd hangup)")"
