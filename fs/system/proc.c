@@ -111,9 +111,11 @@ bool proc_read_link(int32_t pid, const char *name, char *text, size_t room)
 
 bool stat_read(int32_t pid, struct stat_line *stat)
 {
-	char text[1024];
+	char text[1024], name[32] = "stat";
 
-	if (!proc_read(pid, "stat", text, sizeof(text)) ||
+	if (pid == getpid()) /* qemu-user makes up our own file, with another start time */
+		snprintf(name, sizeof(name), "task/%d/stat", pid);
+	if (!proc_read(pid, name, text, sizeof(text)) ||
 		!stat_line_parse(text, sysconf(_SC_CLK_TCK), stat))
 		return false;
 	if (stat->start_ns > INT64_MAX) /* before the clock of our time namespace began */
