@@ -245,7 +245,13 @@ put 20ms "$M/freezes/short"
 (exec 9>"$L/late@ttl=20ms" && sleep 0.2)
 setpriv --reuid=65534 --regid=65534 --clear-groups bash -c 'echo 1m >"$1/freezes/x"' bash "$M" 2>/dev/null
 wait_for event thaw
-wait_for event auto-prune '"reason":"killed"'
+# This holder's parent never reaps it. Before Linux 6.15 the signal of a reaped holder may be unknown.
+(
+	bash -c 'until [ "$(</proc/$PPID/comm)" = sleep ]; do sleep 0.02; done; exec 9<>"$1" && kill -KILL $$' bash "$L/doomed" &
+	exec sleep 60
+) >/dev/null 2>&1 &
+children+=($!)
+wait_for event auto-prune '"name":"doomed".*"reason":"killed"'
 exec 9>"$L/x"; exec 9>&-
 wait_for event release
 common='seq ts event uid host pid prev h'
