@@ -242,6 +242,66 @@ static void a_success_in_the_future_earns_no_time(void)
 	world_destroy(w);
 }
 
+/* Alice and bob each have a job. A freeze begins after 25 h and refuses only `stopped`, and then the watch is declared. */
+static struct world *world_declared_in_freeze(
+	const char *stopped, const char *other, const char *others_spec)
+{
+	struct world *w = world_create();
+
+	runs(w, stopped, "job@overdue=26h", SUCCESS);
+	runs(w, other, others_spec, SUCCESS);
+	advance(w, 25 * HOUR);
+	freezes(w, "root", "job", "9d");
+	advance(w, 3 * HOUR);
+	CHECK(got(w, opens(w, stopped, "job"), ERR_FROZEN));
+	declares(w, "job@overdue=30h", 0666);
+	return w;
+}
+
+/* Returns true if the thaw leaves trouble. `again`: the freeze first refuses a start of the declared watch. */
+static bool thaws_in_trouble(struct world *w, bool again)
+{
+	if (again)
+		is_stopped(w, HOUR);
+	unfreezes(w, "root", "job");
+	const bool trouble = in_trouble(w, "job");
+
+	world_destroy(w);
+	return trouble;
+}
+
+static void a_declaration_keeps_a_deadline_from_before_the_freeze(void)
+{
+	CHECK(thaws_in_trouble(world_declared_in_freeze("alice", "bob", "job@overdue=24h"), true));
+	CHECK(thaws_in_trouble(world_declared_in_freeze("bob", "alice", "job@overdue=24h"), true));
+}
+
+static void a_declaration_gives_no_job_the_time_of_another(void)
+{
+	CHECK(thaws_in_trouble(world_declared_in_freeze("alice", "bob", "job@overdue=27h"), false));
+	CHECK(thaws_in_trouble(world_declared_in_freeze("bob", "alice", "job@overdue=27h"), false));
+	CHECK(!thaws_in_trouble(world_declared_in_freeze("bob", "alice", "job@overdue=27h"), true));
+	CHECK(!thaws_in_trouble(world_declared_in_freeze("bob", "alice", "job@overdue=9d"), false));
+}
+
+static void a_declaration_keeps_a_success_in_the_future(void)
+{
+	static const char *const users[] = {"alice", "bob"};
+
+	for (int ahead = 0; ahead < 2; ahead++) {
+		struct world *w = world_create();
+
+		runs(w, users[!ahead], "job@overdue=26h", SUCCESS);
+		wall_jumps(w, 9 * DAY);
+		runs(w, users[ahead], "job@overdue=26h", SUCCESS);
+		wall_jumps(w, -7 * (int64_t)DAY);
+		declares(w, "job@overdue=26h", 0666);
+		freezes(w, "root", "job", "1h");
+		CHECK(in_trouble(w, "job"));
+		world_destroy(w);
+	}
+}
+
 static void older_rules_do_not_keep_the_beginning(void)
 {
 	struct world *w = world_nightly();
@@ -280,6 +340,12 @@ int main(void)
 		{"the freeze of a stranger takes no time away",
 			the_freeze_of_a_stranger_takes_no_time_away},
 		{"a success in the future earns no time", a_success_in_the_future_earns_no_time},
+		{"a declaration keeps a deadline from before the freeze",
+			a_declaration_keeps_a_deadline_from_before_the_freeze},
+		{"a declaration gives no job the time of another",
+			a_declaration_gives_no_job_the_time_of_another},
+		{"a declaration keeps a success in the future",
+			a_declaration_keeps_a_success_in_the_future},
 		{"older rules do not keep the beginning", older_rules_do_not_keep_the_beginning},
 	};
 
