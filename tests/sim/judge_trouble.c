@@ -20,7 +20,7 @@ static unsigned early_written(const struct thread *thread)
 }
 
 /* Returns the hold that such a thread means. */
-static const struct hold *hold_meant(const struct thread *thread)
+static struct hold *hold_meant(const struct thread *thread)
 {
 	const char *token = strchr(thread->text, '=');
 
@@ -62,7 +62,9 @@ static bool early_may_get(const struct process *process, const struct thread *th
 	const bool allowed = thread->file->hold || process->uid == 0 || process->uid == hold->uid;
 
 	switch (err) {
-	case 0: return allowed && !thread->was_lost && (hold->early_seq || world->records.owing);
+	case 0:
+		return allowed && !thread->was_lost &&
+			(hold->early_seq || hold->early_owed || world->records.owing);
 	case EPERM: return !allowed;
 	case ESTALE: return hold->ended || may_have_ended(hold) || log_failed(thread->asked_ns);
 	case EIO: return log_failed(thread->asked_ns);
@@ -169,6 +171,8 @@ bool trouble_answered(const struct process *process, const struct thread *thread
 			err ? strerror(err) : "ok");
 	if (acks && err == 0)
 		line_acked(thread->logged_seq);
+	else if (err == 0 && world->records.owing)
+		hold_meant(thread)->early_owed = true;
 	return true;
 }
 
