@@ -41,19 +41,19 @@ by() {
 
 # ---- another user, also root, gets the command ----
 code 0 declare team --overdue-after 1h --everyone
-install -m 600 -o $ada /dev/null acme-ada.log
-by $ada guard billing --overdue-after 1h -- sh job.sh >>acme-ada.log 2>&1
-by $ada guard team -- sh job.sh >>acme-ada.log 2>&1
+install -m 600 -o "$ada" /dev/null acme-ada.log
+by "$ada" guard billing --overdue-after 1h -- sh job.sh >>acme-ada.log 2>&1
+by "$ada" guard team -- sh job.sh >>acme-ada.log 2>&1
 for name in billing team; do
-	LOKT=by code 0 $ada why $name
+	LOKT=by code 0 "$ada" why $name
 	told "| swordfish"
-	LOKT=by code 0 $bob why $name
+	LOKT=by code 0 "$bob" why $name
 	tells_nothing said
 	told "sudo -u '#$ada' lokt --mount $M why $name"
 	HOME=$T/home$ada code 0 why $name
 	tells_nothing said
 done
-refute "another user reads the kept files" as $bob ls "home$ada/.cache/lokt"
+refute "another user reads the kept files" as "$bob" ls "home$ada/.cache/lokt"
 
 # ---- root does not write into a user's home ----
 HOME=$T/home$bob code 1 guard sudo --overdue-after 1h -- false
@@ -61,7 +61,7 @@ same "the user's home" "" "$(ls -A "home$bob")"
 
 # ---- a file that is closed to the job's user ----
 install -m 600 /dev/null closed.log
-by $ada guard lent --overdue-after 1h -- sh job.sh >>closed.log 2>&1
-LOKT=by code 0 $ada why lent
+by "$ada" guard lent --overdue-after 1h -- sh job.sh >>closed.log 2>&1
+LOKT=by code 0 "$ada" why lent
 told "closed.log, which the job's user cannot read"
 tells_nothing said
