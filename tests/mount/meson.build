@@ -8,8 +8,8 @@ mount_once = ['advice-roles', 'alerts', 'boot', 'boot-early', 'busy', 'cluster-e
   'unit', 'unit-edited', 'unit-stop', 'unstable', 'upgrade-odd', 'upgrade-unfit', 'week', 'first-day']
 # Only tools/test --all runs these.
 mount_extra = ['advice-roles', 'boot', 'boot-early', 'busy', 'cluster-manual', 'cluster-records-mixed', 'cluster-renewal', 'cron-and-timers', 'guard-compare', 'hardened-unit', 'late-disk', 'mosaic-scale', 'mosaic-scenes', 'own-unit', 'package', 'readme', 'root-install', 'services', 'unit-edited', 'unit-stop', 'unstable', 'upgrade-unfit', 'week', 'first-day']
-# CI leaves these to the long runs of a release, since each builds a release before the last one, or a Debian.
-mount_release = ['cluster-records-mixed', 'upgrade-unfit', 'week', 'first-day']
+# CI leaves these to the long runs of a release. Each builds a release before the last one, or the whole tree once more.
+mount_release = ['boot', 'cluster-records-mixed', 'first-day', 'root-install', 'upgrade-unfit', 'week']
 # The long tests start first.
 mount_long = ['audit-busy', 'boot', 'cluster-alarm', 'cluster-commands', 'cluster-grace', 'cluster-guard', 'cluster-leases', 'cluster-loading', 'cluster-mosaic', 'cluster-slow-load', 'cluster-tls', 'older', 'orphans', 'rotate', 'sqlite',
   'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'guard', 'guard-compare', 'guard-job', 'idioms', 'mosaic',
@@ -44,7 +44,7 @@ foreach script : run_command('sh', '-c', 'ls "$0"/*/*.sh', meson.current_source_
   }
   test(name, bash, suite: ['mount'] + suites, env: in_build, kwargs: how)
   if script.split('/')[-2] in ['files', 'locks']
-    test(name + '-on-cluster', bash, suite: ['mount', 'extra', 'once'], env: in_build + ['LOKT_BACKEND=cluster'], kwargs: how)
+    test(name + '-on-cluster', bash, suite: ['mount', 'extra', 'once', 'release'], env: in_build + ['LOKT_BACKEND=cluster'], kwargs: how)
   endif
   if name in ['orphans', 'orphans-life', 'orphans-moved']
     test(name + '-without-ptrace', bash, suite: ['mount', 'extra', 'once'], env: in_build + ['LOKT_NO_PTRACE=1'], kwargs: how)
