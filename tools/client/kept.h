@@ -1,4 +1,4 @@
-/* What is kept of a failed run's output: one small file below ~/.cache/lokt for each host, mount and name. guard writes it, and
+/* The saved output of a failed run: one small file below ~/.cache/lokt for each host, mount and name. guard writes it, and
  * only `lokt why` shows it. A home folder may hang, so call these functions through timed_call(). */
 #ifndef TOOLS_KEPT_H
 #define TOOLS_KEPT_H

@@ -31,7 +31,7 @@ bool rights_are_admins(const struct mount *mount, const struct caller *caller);
 enum role rights_role(
 	const struct mount *mount, const struct caller *caller, const cJSON *declared);
 
-/* Returns true if the daemon says that the caller may not take the name whose status has this "declared". */
+/* Returns true if the daemon says that the caller may not take a name. The argument is the member "declared" of its status. */
 bool rights_lack(const cJSON *declared);
 
 /* Returns the caller's right about one of the freezes in the status of a name. For a freeze of status.json, and with a daemon

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What is in the way beyond one name: a frozen prefix in why and on the board, and the other names of a waiting group.
+# Obstacles beyond one name: a frozen prefix in why and on the board, and the other names of a waiting group.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 lokt_start

@@ -20,7 +20,7 @@
 #define SOON_MS 60000
 #define EACH 8 /* at most so many lines */
 
-/* What is odd about a hold; NULL: nothing. */
+/* Describes what is unusual about a hold. Returns NULL if nothing is. */
 static const char *hold_odd(const cJSON *holder)
 {
 	const struct party party = party_of(holder);

@@ -175,7 +175,7 @@ static void lane_put(struct markup *markup, const struct lane *lane, size_t byte
 	markup_put(markup, "lane-end", NULL);
 }
 
-/* Returns true if a row needs its NOW. A job in trouble has that on its card. */
+/* Returns true if a row shows the text of the board's column NOW. A job in trouble has that text on its card instead. */
 static bool row_has_news(const struct job_row *row)
 {
 	const bool used = row->lock.holders + row->lock.waiters > 0;
