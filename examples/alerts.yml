@@ -1,5 +1,5 @@
 # Alerts for Prometheus. Copy this file, and list it under rule_files.
-# The section METRICS of lokt(5) says how to feed node_exporter. For Kubernetes see kubernetes/prometheus.yml.
+# The section METRICS of lokt-formats(5) says how to feed node_exporter. For Kubernetes see kubernetes/prometheus.yml.
 groups:
   - name: lokt
     rules:

@@ -8,11 +8,11 @@ on_cluster() {
 }
 
 # unless_cluster QUOTE: guards a case that cannot hold on a cluster, and returns false there. QUOTE is the difference, in
-# the words of lokt-cluster(7), or of a part "In a cluster" of lokt(5). The test fails if they do not have them.
+# the words of lokt-cluster(7), or of a part "In a cluster" of lokt-formats(5). The test fails if they do not have them.
 unless_cluster() {
 	local section
 	on_cluster || return 0
-	section=$({ "$MANUAL" text lokt.5 'In a cluster' && "$MANUAL" text lokt-cluster.7; } | tr -s ' \n' ' ')
+	section=$({ "$MANUAL" text lokt-formats.5 'In a cluster' && "$MANUAL" text lokt-cluster.7; } | tr -s ' \n' ' ')
 	[[ -n $1 && $section = *"$1"* ]] || fail "the manuals do not say of a cluster: '$1'"
 	echo "left out on a cluster: $1"
 	return 1

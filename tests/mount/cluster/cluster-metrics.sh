@@ -52,8 +52,8 @@ scopes=$({
 } | sort)
 same "each HELP has a scope" "$(($(grep -c '^# HELP' a/metrics) + 1))" "$(wc -l <<<"$scopes")"
 same "the manual" "$scopes" "$({
-	"$MANUAL" text lokt.5 'Cluster-wide metrics' | grep '^- ' | grep -oE 'lokt_\w+' | sed 's/$/ cluster/'
-	"$MANUAL" text lokt.5 'Metrics per host' | grep '^- ' | grep -oE 'lokt_\w+' | sed 's/$/ host/'
+	"$MANUAL" text lokt-formats.5 'Cluster-wide metrics' | grep '^- ' | grep -oE 'lokt_\w+' | sed 's/$/ cluster/'
+	"$MANUAL" text lokt-formats.5 'Metrics per host' | grep '^- ' | grep -oE 'lokt_\w+' | sed 's/$/ host/'
 } | sort)"
 same "unknown metrics in the alerts" "" "$(grep -oE 'lokt_\w+' "$lib_tree/examples/alerts.yml" |
 	grep -vxFf <(cut -d' ' -f1 <<<"$scopes") -e lokt_cluster | grep -v ^lokt_last_)"

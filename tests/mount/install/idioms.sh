@@ -7,7 +7,7 @@
 need flock
 # Each document, with the least number of idioms that it must yield.
 declare -A documents=([README.md]=2 [tools/docs/README.md]=36 [tools/docs/lokt.5.md]=14 [tools/docs/loktfs.8.md]=0
-	[tools/docs/lokt.1.md]=6 [tools/docs/lokt-guard.7.md]=0 [tools/docs/lokt-cluster.7.md]=2
+	[tools/docs/lokt.1.md]=6 [tools/docs/lokt-guard.7.md]=0 [tools/docs/lokt-cluster.7.md]=2 [tools/docs/lokt-formats.5.md]=0
 	[tools/mosaic/README.md]=0 [tools/playground/README.md]=0)
 shells=()
 for shell in bash dash zsh 'busybox sh'; do

@@ -17,6 +17,7 @@ share/fish/vendor_completions.d/lokt.fish
 share/fish/vendor_completions.d/loktfs.fish
 $(find "$lib_tree/tools/playground/page" -type f -printf 'share/lokt/playground/%P\n' | sort)
 share/man/man1/lokt.1
+share/man/man5/lokt-formats.5
 share/man/man5/lokt.5
 share/man/man7/lokt-cluster.7
 share/man/man7/lokt-containers.7

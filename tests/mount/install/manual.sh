@@ -100,10 +100,10 @@ cd "$M" || exit 1
 # shellcheck disable=SC2046 # words
 {
 	named lokt.5 $(ls -p | sed 's|/$||')
-	named lokt.5 $(jq -r '.. | objects | keys[]' status/a.json status/f.json freezes/f)
-	named lokt.5 $(jq -r 'keys[], (.daemon, .log | keys[])' status.json)
+	named lokt-formats.5 $(jq -r '.. | objects | keys[]' status/a.json status/f.json freezes/f)
+	named lokt-formats.5 $(jq -r 'keys[], (.daemon, .log | keys[])' status.json)
 	named lokt.5 $(sed -nE 's/^\t+\[ERR_.*\] = (E[A-Z]+),.*/\1/p' "$lib_tree/fs/files/common/errors.c")
-	named lokt.5 $(sed -nE 's/^\t\[RE[A-Z_]+\] = "(.*)",$/\1/p' "$lib_tree/core/state/record.c")
+	named lokt-formats.5 $(sed -nE 's/^\t\[RE[A-Z_]+\] = "(.*)",$/\1/p' "$lib_tree/core/state/record.c")
 }
 cd "$T" || exit 1
 die KILL "$holder"

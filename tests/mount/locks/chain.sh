@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# The chain of the log, checked with the ten lines that lokt(5) gives.
+# The chain of the log, checked with the ten lines that lokt-formats(5) gives.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
-"$MANUAL" block lokt.5 'import hashlib' >"$T/ten.py"
+"$MANUAL" block lokt-formats.5 'import hashlib' >"$T/ten.py"
 within "lines of it" 8 11 "$(wc -l <"$T/ten.py")"
 
 # intact FILE, broken DESCRIPTION FILE
