@@ -3,94 +3,19 @@
 
 #include <errno.h>
 #include <string.h>
-#include <time.h>
 
-#include "core/base/duration.h"
 #include "core/base/explain.h"
-#include "core/rules/freeze.h"
-#include "core/rules/reason.h"
 #include "core/base/path.h"
 #include "fs/carry/inode.h"
 #include "fs/engine/backend.h"
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/daemon.h"
 #include "fs/system/clock.h"
+#include "why_invalid.h"
+#include "why_obstacle.h"
 #include "why_plain.h"
 
 #define FRESH_MS 10000 /* an older refusal is shown with its age */
-
-/* " (the migration)"; nothing without a reason. */
-static void given_write(const char *reason, struct text *text)
-{
-	if (!*reason)
-		return;
-	text_put(text, " (");
-	text_plain(text, reason, strlen(reason));
-	text_put(text, ")");
-}
-
-/* "db is held by ada (pid 4123)"; nothing if nobody was in the way. Returns whether somebody was. */
-static bool user_write(const struct obstacle *found, struct text *text)
-{
-	if (found->kind != OBSTACLE_HOLD && found->kind != OBSTACLE_WAITER)
-		return false;
-	text_plain(text, found->name, strlen(found->name));
-	text_put(text, found->kind == OBSTACLE_HOLD ? " is held by " : " is waited for by ");
-	text_put(text, found->owner);
-	if (found->lease)
-		text_put(text, " (a lease)");
-	else if (found->pid > 0)
-		text_printf(text, " (pid %d)", found->pid);
-	given_write(found->reason, text);
-	if (found->slots)
-		text_printf(text, ", and has %u of %u slots free", found->free, found->slots);
-	return true;
-}
-
-/* "2026-12-18 05:12:30 UTC" */
-static void time_write(int64_t wall_ms, struct text *text)
-{
-	const time_t seconds = (time_t)(wall_ms / 1000);
-	char when[32] = "";
-	struct tm tm;
-
-	if (gmtime_r(&seconds, &tm))
-		strftime(when, sizeof(when), "%Y-%m-%d %H:%M:%S UTC", &tm);
-	text_put(text, when);
-}
-
-/* "db was last run by ada at …, and may run again at …" */
-static bool cooldown_write(const struct obstacle *found, struct text *text)
-{
-	if (found->kind != OBSTACLE_COOLDOWN)
-		return false;
-	text_printf(text, "%s was last run by %s at ", found->name, found->owner);
-	time_write(found->since_wall_ms, text);
-	if (found->outcome != OUTCOME_NONE)
-		text_printf(text, " (%s %u)", outcome_word(found->outcome),
-			outcome_number(found->outcome));
-	text_put(text, ", and may run again at ");
-	time_write(found->until_wall_ms + 999, text);
-	return true;
-}
-
-/* "db is frozen by ada until 2026-12-18 05:12:30 UTC" */
-static bool freeze_write(const struct obstacle *found, struct text *text)
-{
-	if (found->kind != OBSTACLE_FREEZE)
-		return false;
-	if (strcmp(found->name, FREEZE_ALL) == 0)
-		text_put(text, "everything");
-	else
-		text_plain(text, found->name, strlen(found->name));
-	text_printf(text, " is frozen by %s", found->owner);
-	if (found->label[0])
-		text_printf(text, " under the label %s", found->label);
-	given_write(found->reason, text);
-	text_put(text, " until ");
-	time_write(found->until_wall_ms, text);
-	return true;
-}
 
 static void duration_write(uint64_t ms, struct text *text)
 {
@@ -102,137 +27,25 @@ static void duration_write(uint64_t ms, struct text *text)
 		text_printf(text, "%llu min", (unsigned long long)ms / 60000);
 }
 
-static bool is_reason(const struct refusal *refusal)
-{
-	return refusal->deed == DEED_WRITE && reason_is_meant(refusal->said, strlen(refusal->said));
-}
-
-/* Adds the advice "echo TIME >leases/NAME". TIME is the text that the user wrote, if that is a duration. */
-static void lease_advise(const struct refusal *refusal, struct text *text)
-{
-	const struct spec_defaults defaults = {TIME_NONE, TIME_NONE};
-	const size_t len = strspn(refusal->said, "0123456789.smhdw");
-	struct spec spec;
-	uint64_t ms = 0;
-
-	if (spec_parse(refusal->name, strlen(refusal->name), &defaults, &spec) != OK)
-		return;
-	text_put(text, ". But this lock lasts only while it is open; to keep it longer: echo ");
-	if (len == strcspn(refusal->said, "\n") && duration_parse(refusal->said, len, &ms) == OK &&
-		ms > 0)
-		text_add(text, refusal->said, len);
-	else
-		text_put(text, "10m");
-	text_printf(text, " >leases/%s", spec.names);
-	if (spec.mode == MODE_SHARED)
-		text_put(text, "@shared");
-	else if (spec.slots > 1)
-		text_printf(text, "@slots=%u", spec.slots);
-	if (spec.take > 1)
-		text_printf(text, ",take=%u", spec.take);
-}
-
-/* A written text that is no command of this file. */
-static void write_explain(const struct refusal *refusal, struct text *text)
-{
-	text_put(text, "'");
-	text_plain(text, refusal->said, strcspn(refusal->said, "\n"));
-	text_put(text, "' is not understood; write ");
-	if (refusal->dir == INODE_JOBS)
-		text_put(text, "ack");
-	else if (refusal->dir == INODE_LOCKS &&
-		(strstr(refusal->said, "exit") || strstr(refusal->said, "signal")))
-		text_put(text, "exit and a number from 0 to 255, or signal and one from 1 to 64");
-	else if (refusal->dir != INODE_FREEZES && is_reason(refusal))
-		text_printf(text, "reason, a blank, and up to %d bytes", DETAIL_MAX);
-	else if (refusal->dir == INODE_LOCKS)
-		text_put(text, "renew, or renew and a time, as in renew 10m");
-	else if (refusal->dir == INODE_ROOT)
-		text_put(text, "a name, or a name and a time, as in db 10m");
-	else
-		text_put(text, "a time such as 30s or 10m, at most 30 days");
-	if (refusal->dir == INODE_LOCKS)
-		lease_advise(refusal, text);
-}
-
-static void invalid_write(const struct refusal *refusal, struct text *text)
-{
-	const struct obstacle *found = &refusal->obstacle;
-	const bool named = refusal->dir == INODE_FREEZES || refusal->dir == INODE_STATUS ||
-		refusal->dir == INODE_JOBS;
-	char name[NAME_MAX_LEN + 1];
-
-	if (refusal->deed == DEED_WRITE)
-		write_explain(refusal, text);
-	else if (refusal->name_len > SPEC_MAX)
-		text_printf(text, "it has %zu bytes; at most %d are allowed", refusal->name_len,
-			SPEC_MAX);
-	else if (!named && path_unescape(refusal->name, refusal->name_len, name) == OK)
-		text_put(text, "this is the name of a file; lock the file itself, with flock(1)");
-	else if (refusal->dir == INODE_FREEZES && freeze_key_explain(refusal->name, text))
-		return;
-	else if (refusal->dir == INODE_JOBS && strstr(refusal->name, JOB_USER))
-		text_put(text, "it is no name with a user; write it as in backup" JOB_USER "1000");
-	else if (named && name_explain(refusal->name, refusal->name_len, text))
-		return;
-	else if (!named &&
-		spec_explain(refusal->name, refusal->name_len, refusal->dir == INODE_LEASES, text))
-		return;
-	else if (strstr(refusal->name, "exit=") || strstr(refusal->name, "signal="))
-		text_put(text, "exit and signal are for rm alone; leave them out");
-	else if (found->kind == OBSTACLE_DECLARED)
-		text_printf(text, "%s is declared with slots=%u; use the same value", found->name,
-			found->count);
-	else if (found->kind == OBSTACLE_SLOTS && found->count > 1)
-		text_printf(text, "%s is in use with slots=%u, as set by %s; use the same value",
-			found->name, found->count, found->owner);
-	else if (found->kind == OBSTACLE_SLOTS)
-		text_printf(text, "%s is in use without slots, as set by %s; leave slots out",
-			found->name, found->owner);
-	else if (strstr(refusal->name, "token="))
-		text_put(text, "token is for rm alone; leave it out");
-	else if (strstr(refusal->name, "cooldown="))
-		text_put(text, "cooldown is for rm alone; leave it out");
-	else if (!strstr(refusal->name, "bind=pid"))
-		text_put(text,
-			"it is for waiters, and O_NONBLOCK or timeout=0 forbids waiting; let it "
-			"wait");
-	else
-		text_put(text, "the mount cannot see this process; use bind=fd");
-}
-
 static void busy_write(const struct refusal *refusal, struct text *text)
 {
 	const struct obstacle *found = &refusal->obstacle;
 
-	if (refusal->deed == DEED_REMOVE && user_write(found, text))
+	if (refusal->deed == DEED_REMOVE && why_party_write(found, text))
 		text_printf(text, "; close it there, or remove %s@token=%llu to break the hold",
 			found->name, (unsigned long long)found->token);
-	else if (refusal->dir == INODE_LEASES && freeze_write(found, text))
+	else if (refusal->dir == INODE_LEASES && why_freeze_write(found, text))
 		text_put(text, "; take the lease after that, or add frozen=wait and a timeout");
-	else if (freeze_write(found, text))
+	else if (why_freeze_write(found, text))
 		text_put(text, "; add frozen=wait to wait for the thaw");
 	else
 		text_put(text, "it was in use until a moment ago; try again");
 }
 
-/* ", bytes 10 to 19"; nothing for a whole file. */
-static void range_write(const struct range *range, struct text *text)
-{
-	const unsigned long long first = range->start, last = INT64_MAX - range->tail;
-
-	if (first == last)
-		text_printf(text, ", byte %llu", first);
-	else if (range->tail)
-		text_printf(text, ", bytes %llu to %llu", first, last);
-	else if (first)
-		text_printf(text, ", bytes %llu to the end", first);
-}
-
 /* EAGAIN, EEXIST and ETIMEDOUT: it was held, or somebody came first. */
 static void held_write(const struct refusal *refusal, struct text *text)
 {
-	if (is_reason(refusal)) {
+	if (why_is_reason(refusal)) {
 		text_put(text, "the hold has a reason already, and keeps it");
 		return;
 	}
@@ -246,20 +59,23 @@ static void held_write(const struct refusal *refusal, struct text *text)
 		duration_write(refusal->waited_ms, text);
 		text_put(text, ", but ");
 	}
-	if (cooldown_write(&refusal->obstacle, text)) {
+	if (why_cooldown_write(&refusal->obstacle, text)) {
 		text_printf(text,
 			"; wait until then, or remove locks/%s@cooldown=%llu to allow it now",
 			refusal->obstacle.name, (unsigned long long)refusal->obstacle.token);
 		return;
 	}
-	if (!user_write(&refusal->obstacle, text) && !freeze_write(&refusal->obstacle, text))
+	if (!why_party_write(&refusal->obstacle, text) &&
+		!why_freeze_write(&refusal->obstacle, text))
 		text_put(text,
 			refusal->error == ETIMEDOUT ? refusal->backend->words.timed_out
 						    : "it was in use until a moment ago");
 	if (refusal->obstacle.kind == OBSTACLE_HOLD)
-		range_write(&refusal->range, text);
+		why_range_write(&refusal->range, text);
 	if (refusal->dir == INODE_LEASES && refusal->error != ETIMEDOUT)
-		text_put(text, "; add timeout=30s to wait, or renew a lease of your own with >>");
+		text_put(text,
+			"; add the option timeout=30s to its name to wait, or renew a lease of "
+			"your own with >>");
 	else if (refusal->deed == DEED_LOCK)
 		text_put(text, "; wait for the lock, or try again later");
 	else if (refusal->error == ETIMEDOUT)
@@ -309,7 +125,8 @@ static void absent_write(const struct refusal *refusal, struct text *text)
 static void permission_write(const struct refusal *refusal, struct text *text)
 {
 	const bool known = refusal->deed != DEED_CHANGE && refusal->dir != INODE_JOBS &&
-		(user_write(&refusal->obstacle, text) || cooldown_write(&refusal->obstacle, text));
+		(why_party_write(&refusal->obstacle, text) ||
+			why_cooldown_write(&refusal->obstacle, text));
 
 	if (known)
 		text_put(text, "; ");
@@ -434,7 +251,7 @@ static void reason_write(const struct refusal *refusal, struct text *text)
 {
 	switch (refusal->error) {
 	case EINVAL:
-	case ENAMETOOLONG: invalid_write(refusal, text); break;
+	case ENAMETOOLONG: why_invalid_write(refusal, text); break;
 	case EAGAIN:
 	case EEXIST:
 	case ETIMEDOUT: held_write(refusal, text); break;

@@ -5,7 +5,7 @@
 #include "core/base/text.h"
 #include "fs/system/fuse.h"
 
-/* Writes the line for whoever sends this request; nothing if nothing was refused. */
+/* Writes the line of "why" for the process that reads the file with `req`. Writes nothing if that process was never refused. */
 void why_render(fuse_req_t req, struct text *text);
 
 #endif

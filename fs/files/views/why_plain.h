@@ -4,7 +4,7 @@
 
 #include "fs/files/common/refusal.h"
 
-/* Explains such a refusal. Returns false, and writes nothing, for any other. */
+/* Explains a refusal that only run/ and files/ have. Returns false, and writes nothing, for any other refusal. */
 bool why_plain_write(const struct refusal *refusal, struct text *text);
 
 #endif

@@ -54,7 +54,7 @@ hold other y
 no "$TRY" "open:rw:$L/z"
 why "locks/z: you have reached the limit max_holds=2; close or release some, or mount with a higher max_holds"
 no "$TRY" "open:creat+wr+trunc:$M/leases/x"
-why "leases/x: x is held by $me$host (pid N); add timeout=30s to wait, or renew a lease of your own with >>"
+why "leases/x: x is held by $me$host (pid N); add the option timeout=30s to its name to wait, or renew a lease of your own with >>"
 let_go "$other"
 
 # Freezes.

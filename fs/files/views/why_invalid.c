@@ -1,0 +1,110 @@
+/* See why_invalid.h. */
+#include "why_invalid.h"
+
+#include <string.h>
+
+#include "core/base/duration.h"
+#include "core/base/explain.h"
+#include "core/base/path.h"
+#include "core/rules/freeze.h"
+#include "core/rules/reason.h"
+#include "fs/carry/inode.h"
+
+bool why_is_reason(const struct refusal *refusal)
+{
+	return refusal->deed == DEED_WRITE && reason_is_meant(refusal->said, strlen(refusal->said));
+}
+
+/* Adds the advice "echo TIME >leases/NAME". TIME is the text that the user wrote, if that is a duration. */
+static void lease_advise(const struct refusal *refusal, struct text *text)
+{
+	const struct spec_defaults defaults = {TIME_NONE, TIME_NONE};
+	const size_t len = strspn(refusal->said, "0123456789.smhdw");
+	struct spec spec;
+	uint64_t ms = 0;
+
+	if (spec_parse(refusal->name, strlen(refusal->name), &defaults, &spec) != OK)
+		return;
+	text_put(text, ". But this lock lasts only while it is open; to keep it longer: echo ");
+	if (len == strcspn(refusal->said, "\n") && duration_parse(refusal->said, len, &ms) == OK &&
+		ms > 0)
+		text_add(text, refusal->said, len);
+	else
+		text_put(text, "10m");
+	text_printf(text, " >leases/%s", spec.names);
+	if (spec.mode == MODE_SHARED)
+		text_put(text, "@shared");
+	else if (spec.slots > 1)
+		text_printf(text, "@slots=%u", spec.slots);
+	if (spec.take > 1)
+		text_printf(text, ",take=%u", spec.take);
+}
+
+/* A written text that is no command of this file. */
+static void write_explain(const struct refusal *refusal, struct text *text)
+{
+	text_put(text, "'");
+	text_plain(text, refusal->said, strcspn(refusal->said, "\n"));
+	text_put(text, "' is not understood; write ");
+	if (refusal->dir == INODE_JOBS)
+		text_put(text, "ack");
+	else if (refusal->dir == INODE_LOCKS &&
+		(strstr(refusal->said, "exit") || strstr(refusal->said, "signal")))
+		text_put(text, "exit and a number from 0 to 255, or signal and one from 1 to 64");
+	else if (refusal->dir != INODE_FREEZES && why_is_reason(refusal))
+		text_printf(text, "reason, a blank, and up to %d bytes", DETAIL_MAX);
+	else if (refusal->dir == INODE_LOCKS)
+		text_put(text, "renew, or renew and a time, as in renew 10m");
+	else if (refusal->dir == INODE_ROOT)
+		text_put(text, "a name, or a name and a time, as in db 10m");
+	else
+		text_put(text, "a time such as 30s or 10m, at most 30 days");
+	if (refusal->dir == INODE_LOCKS)
+		lease_advise(refusal, text);
+}
+
+void why_invalid_write(const struct refusal *refusal, struct text *text)
+{
+	const struct obstacle *found = &refusal->obstacle;
+	const bool named = refusal->dir == INODE_FREEZES || refusal->dir == INODE_STATUS ||
+		refusal->dir == INODE_JOBS;
+	char name[NAME_MAX_LEN + 1];
+
+	if (refusal->deed == DEED_WRITE)
+		write_explain(refusal, text);
+	else if (refusal->name_len > SPEC_MAX)
+		text_printf(text, "it has %zu bytes; at most %d are allowed", refusal->name_len,
+			SPEC_MAX);
+	else if (!named && path_unescape(refusal->name, refusal->name_len, name) == OK)
+		text_put(text, "this is the name of a file; lock the file itself, with flock(1)");
+	else if (refusal->dir == INODE_FREEZES && freeze_key_explain(refusal->name, text))
+		return;
+	else if (refusal->dir == INODE_JOBS && strstr(refusal->name, JOB_USER))
+		text_put(text, "it is no name with a user; write it as in backup" JOB_USER "1000");
+	else if (named && name_explain(refusal->name, refusal->name_len, text))
+		return;
+	else if (!named &&
+		spec_explain(refusal->name, refusal->name_len, refusal->dir == INODE_LEASES, text))
+		return;
+	else if (strstr(refusal->name, "exit=") || strstr(refusal->name, "signal="))
+		text_put(text, "exit and signal are for rm alone; leave them out");
+	else if (found->kind == OBSTACLE_DECLARED)
+		text_printf(text, "%s is declared with slots=%u; use the same value", found->name,
+			found->count);
+	else if (found->kind == OBSTACLE_SLOTS && found->count > 1)
+		text_printf(text, "%s is in use with slots=%u, as set by %s; use the same value",
+			found->name, found->count, found->owner);
+	else if (found->kind == OBSTACLE_SLOTS)
+		text_printf(text, "%s is in use without slots, as set by %s; leave slots out",
+			found->name, found->owner);
+	else if (strstr(refusal->name, "token="))
+		text_put(text, "token is for rm alone; leave it out");
+	else if (strstr(refusal->name, "cooldown="))
+		text_put(text, "cooldown is for rm alone; leave it out");
+	else if (!strstr(refusal->name, "bind=pid"))
+		text_put(text,
+			"it is for waiters, and O_NONBLOCK or timeout=0 forbids waiting; let it "
+			"wait");
+	else
+		text_put(text, "the mount cannot see this process; use bind=fd");
+}
