@@ -1,4 +1,5 @@
-/* Builds a host from its parts, and passes requests, replies and turns to them. See cluster.h. */
+/* Creates and destroys one host of a cluster, and dispatches to the code in the subfolders: requests from the daemon,
+ * replies from etcd, and the work that is due in cluster_run(). See cluster.h. */
 #include <stdlib.h>
 
 #include "core/rules/deadlock.h"

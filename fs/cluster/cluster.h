@@ -23,7 +23,8 @@
 /* How long a request may wait for etcd, unless it waits for a lock. The request then fails with ERR_LOG, but may still
  * take effect. */
 #define CLUSTER_PATIENCE_MS 5000
-/* Two requests with `latest` that are made within this time count as simultaneous, and their commits order them. */
+/* A request with the option `latest` replaces its user's earlier waiter for the same lock. Two such requests that are
+ * made within this time count as simultaneous, and the order of their commits decides which is the newer one. */
 #define CLUSTER_TIE_MS 500
 
 struct cluster;
@@ -31,7 +32,7 @@ struct cluster;
 /* The last mount that joined the cluster from this state directory. If the cluster's log shows that another mount joined later
  * with the same host id, then the directory was copied. */
 struct last_join {
-	uint64_t mount; /* random id of that mount; 0 if unknown */
+	uint64_t mount; /* random id of the last mount that joined; 0 if unknown */
 	uint64_t count; /* number of batches that the mount had applied before joining */
 };
 
@@ -171,8 +172,8 @@ bool cluster_is_loaded(const struct cluster *cluster);
  * session has expired, and the load has made no progress for CLUSTER_PATIENCE_MS. */
 bool cluster_is_reloading(const struct cluster *cluster);
 
-/* Returns true if a new server can keep the session of `membership` alive while it loads. Under version 1 of the rules it
- * cannot. */
+/* Returns true if a restarted server can keep the session of `membership` alive while it loads the state from etcd. That
+ * needs version 2 or later of the cluster's protocol, already at the session's last batch. */
 bool cluster_outlasts_load(const struct membership *membership);
 
 /* Returns this host's estimate of the cluster's time, a clock that all hosts share through the log. All times in the
@@ -191,8 +192,8 @@ uint32_t cluster_host(const struct cluster *cluster);
  * to check that the session has not expired. */
 bool cluster_holds(const struct cluster *cluster, uint64_t id);
 
-/* Returns the next request after the claim `*id` that may wait for a lock and has no outcome yet, and stores the id of its
- * claim. Returns NULL at the end. */
+/* Iterates over this host's undecided requests that may wait for a lock. Returns the first such request after the one
+ * with the claim id `*id`, and stores its claim id in `*id`. Returns NULL at the end. */
 void *cluster_waiter_after(const struct cluster *cluster, uint64_t *id);
 
 /* Returns true if the engine may still show a lock that a local process has released. That is so while an event without a

@@ -1,8 +1,9 @@
-/* Decides between hosts whose chains differ after the same batches. See checks.h.
+/* Decides by a vote which hosts are right if their audit logs differ after the same batches. See checks.h.
  *
- * The minority leaves the cluster. Without a majority, no host grants. The elders vote at once, and two hosts outvote a single
- * one. The other hosts vote in turns, and only while that does not decide. So one faulty host costs a few commits, and faulty
- * elders cannot drive the others out. */
+ * A host votes with a batch, which carries the hash of its audit log. The minority leaves the cluster. Without a
+ * majority, no host grants locks. The elders (the three oldest hosts) vote at once, and two hosts outvote a single one.
+ * The other hosts vote one after another, and only while the vote is undecided. So one faulty host costs a few commits,
+ * and faulty elders cannot drive the other hosts out. */
 #include <syslog.h>
 
 #include "fs/cluster/checks/state.h"

@@ -1,8 +1,9 @@
-/* Notices that etcd was restored from a backup. See state.h.
+/* Detects that etcd was restored from a backup. See state.h.
  *
- * A load that replays this host's last batch or line compares them. A checkpoint from after those places cannot be compared,
- * but its sessions and tokens must not have gone back. A host that has seen nothing past the backup can only notice that
- * etcd has a new id. */
+ * When a host loads the state, it compares the replayed log with the last batch and the last audit line that it had seen
+ * before. That is impossible if the load starts from a later checkpoint. The host then checks that the sessions and the
+ * fencing tokens have not gone back. A host that has seen nothing newer than the backup can only notice that etcd has a
+ * new cluster id. */
 #include <syslog.h>
 
 #include "fs/cluster/checks/state.h"

@@ -1,4 +1,4 @@
-/* The state of this folder. */
+/* Private state of checks/, which detects that this host's log differs from that of etcd or of other hosts. */
 #ifndef FS_CLUSTER_CHECKS_STATE_H
 #define FS_CLUSTER_CHECKS_STATE_H
 

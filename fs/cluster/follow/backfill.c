@@ -1,11 +1,12 @@
-/* Continues the log where a watch cannot, because etcd has compacted its history. See state.h.
+/* Fetches the batches that a watch cannot deliver because etcd has compacted their revisions. See state.h.
  *
- * The backfill reads the log's key at the oldest revision that etcd has, and then the entries up to there, in pages. It applies
- * none before it has them all: the first must be the machine's last batch, and their number must be the one in the log's key.
- * Entries never change, so a compaction between two pages does no harm.
+ * Each batch is also stored under a key of its own, its entry. The backfill reads the key "log" at the oldest revision
+ * that etcd still has, and then the entries up to that revision, a page at a time. It applies no batch before it has all
+ * entries. The first entry must be the last batch that this host has applied, and the number of entries must fit the
+ * batch count of the key "log". Entries never change, so a compaction between two pages does no harm.
  *
- * A checkpoint names the revision that its writer saw. If a fault of etcd has shifted this member's revisions, or those of a
- * backup, a second attempt finds the checkpoint's last batch by its hash alone. */
+ * A checkpoint names the etcd revision that its writer saw. A fault of etcd may have shifted the revisions of this etcd
+ * server, or those of a backup. A second attempt then finds the checkpoint's last batch by its hash alone. */
 #include "fs/cluster/follow/state.h"
 
 #define FIRST_PAGE 16        /* entries */

@@ -1,7 +1,8 @@
-/* Reads the bytes of a checkpoint and its bases from etcd, many parts in each round trip. See state.h.
+/* Reads a checkpoint from etcd, and the older checkpoints (bases) that it builds on. See state.h.
  *
- * A delta names only its own base. To read further ahead, the fetch first lists the keys of all parts. It then reads them newest
- * checkpoint first, and skips those that the series does not need. */
+ * A checkpoint is stored in parts, and the fetch reads many parts in each round trip. A checkpoint names only its direct
+ * base. So to read further ahead, the fetch first lists the keys of all parts. It then reads the parts, newest checkpoint
+ * first, and skips the checkpoints that the load does not need. */
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,4 +1,5 @@
-/* Collects the machine's lines for this host's copy of the audit log. See host.h. */
+/* Buffers the audit lines that result from applying batches, and hands them to the daemon for this host's audit log.
+ * See host.h. */
 #include "fs/cluster/host/host.h"
 
 #define LINES_BYTES (1 << 20) /* more are passed on at once */

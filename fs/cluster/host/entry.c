@@ -1,13 +1,15 @@
 /* How a batch is stored in etcd. See host.h.
  *
+ * One transaction writes two keys. The second key is called the batch's entry.
+ *
  *	log                  "#" and 16 hex digits of the last batch's hash. The key's version counts the batches
- *	log/REVISION.HASH    the batch's entry, written in the same transaction. Its value is described in machine/batch.c
+ *	log/REVISION.HASH    the batch itself, as described in machine/batch.c
  *
- * Under version 1 of the rules, the value of "log" is the batch itself, and there is no entry. A join and a BATCH_ASK are stored
- * both ways, since their senders cannot know the version in force when they land.
+ * Under version 1 of the protocol, the value of "log" is the batch itself, and there is no entry. A join and a BATCH_ASK
+ * are stored both ways, since their senders cannot know which version is in force when etcd commits them.
  *
- * A sender cannot know the revision that its batch will get either. So REVISION is only the last one that it has heard of, and
- * the entry's mod_revision gives the order. */
+ * A sender cannot know the etcd revision that its batch will get either. So REVISION is only the last revision that the
+ * sender has seen, and the entries' mod_revision gives their order. */
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>

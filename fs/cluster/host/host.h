@@ -25,16 +25,18 @@ uint64_t own_time_ns(const struct cluster *cluster);
 /* These keep this host's estimate of the cluster's time close to the log's time, which is the time of the last batch.
  * lead_update() adopts the log's time if the host is behind or joining, or if its own batch claimed a later time than
  * allowed.
- * lead_limit() reduces a lead when a batch starts a TTL, cooldown or timeout, so that this host cannot cut that period
- * short.
- * lead_trim() gradually reduces the lead of a fast clock, except on the three oldest hosts, whose batches set the time. */
+ * lead_limit() sets an estimate that is too far ahead back when a batch starts a TTL, a cooldown or a timeout, so that
+ * this host cannot cut that period short.
+ * lead_trim() gradually sets back an estimate that a fast clock has put ahead. It does nothing on the three oldest hosts,
+ * whose batches set the time. */
 void lead_update(struct cluster *cluster, const struct session *own);
 void lead_limit(struct cluster *cluster);
 void lead_trim(struct cluster *cluster);
 
 /* own.c */
 
-#define MARGIN 10 /* this part of the TTL covers the drift of two clocks */
+/* A host gives up its session TTL / MARGIN early, to allow for the drift between its clock and another host's. */
+#define MARGIN 10
 
 /* A beat extends this host's session deadline only by a multiple of this odd amount. A restarted server can thus tell
  * whether a beat or a batch last set the deadline. If a batch did and the log lacks that batch, etcd has lost data. */
@@ -69,10 +71,13 @@ void own_ordinal_next(struct cluster *cluster);
 void own_confirm(struct cluster *cluster, const struct session *own);
 void own_extend(struct cluster *cluster, const struct session *own, uint64_t sent_ns);
 
-/* Moves the deadline up to the later `deadline_ns`, after a beat of a server that is still loading. */
+/* Postpones the expiry of this host's session to `deadline_ns` (CLOCK_BOOTTIME), in whole steps of BEAT_STEP_NS. Call
+ * this when etcd has stored a keep-alive that a restarted server sent while loading the state. */
 void own_prolong(struct cluster *cluster, uint64_t deadline_ns);
 
-/* These set membership::beatless and membership::renewed, for the next server. */
+/* These record facts that the next server needs after a restart. own_allow_beats() records whether beats (keep-alives
+ * outside the log) can keep this session alive. own_renewed() records whether a server has renewed a hold during its
+ * load, and the log still lacks that renewal. */
 void own_allow_beats(struct cluster *cluster, bool allowed);
 void own_renewed(struct cluster *cluster, bool unlogged);
 
@@ -95,7 +100,8 @@ struct text *scratch_take(struct cluster *cluster);
 
 /* persisted.c */
 
-/* Saves the log's epoch in the state directory, unless that has a later one. */
+/* Saves the cluster's epoch in the state directory, unless the saved epoch is already as high. The epoch selects the
+ * range of fencing tokens, and rises with each restore of etcd. */
 void epoch_remember(struct cluster *cluster);
 
 /* Records how much of the log this host has applied, in memory that survives a restart of the server. The next server can
@@ -234,7 +240,8 @@ void entry_key(const struct cluster *cluster, uint64_t revision, uint64_t hash, 
 void part_key(
 	const struct cluster *cluster, const struct mark *mark, size_t offset, char key[KEY_ROOM]);
 
-/* Writes the name of the key which says that a host has reported the restore that began `epoch`. */
+/* Writes into `key` the name of the etcd key for `epoch`. A host creates that key when it reports the restore of etcd
+ * that begins this epoch. */
 void epoch_key(const struct cluster *cluster, uint32_t epoch, char key[KEY_ROOM]);
 
 /* etcd_id.c */
@@ -242,11 +249,13 @@ void epoch_key(const struct cluster *cluster, uint32_t epoch, char key[KEY_ROOM]
 /* Remembers etcd's cluster id from any reply. Returns true if earlier replies had another one. */
 bool etcd_id_update(struct cluster *cluster, const struct etcd_reply *reply);
 
-/* Makes a transaction put the key "etcd-id", unless etcd's id is unknown. `room` must last until the call is sent. */
+/* Adds a write of the key "etcd-id" to the transaction `call`. The value is etcd's cluster id and the number of restores
+ * so far. Does nothing if etcd's id is unknown. `room` holds the value, and must last until the call is sent. */
 void etcd_id_put(const struct cluster *cluster, struct etcd_call *call, char room[ETCD_ID_LEN + 1]);
 
-/* Takes the reply to a read of that key. Returns true if the key names another etcd than the one that has answered.
- * `restores` is then the number of restores that the log had reported when the key was put. */
+/* Parses etcd's reply to a read of the key "etcd-id". Returns true if the cluster id stored there differs from that of
+ * the etcd that has answered. `*restores` is then the number of restores that the cluster had counted when the key was
+ * written. */
 bool etcd_id_differs(const struct etcd_reply *reply, uint64_t *restores);
 
 /* pointer.c */

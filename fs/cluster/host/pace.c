@@ -1,7 +1,8 @@
-/* How long a host waits before it repeats a call. See host.h.
+/* Computes how long a host waits before it retries a call to etcd. See host.h.
  *
- * A call that a dead leader has lost looks like one that a busy etcd has queued. The first needs a quick repeat, and the
- * second none. So a host repeats quickly only while an election could last, and only if its last commits were quick. */
+ * A call that was lost in a crash of etcd's leader needs a quick retry. A call that is only queued in a busy etcd needs
+ * none. The host cannot tell the two apart. So it retries quickly only for as long as etcd may take to elect a new
+ * leader, and only if its last commits were quick. */
 #include <sys/param.h>
 
 #include "fs/cluster/host/host.h"

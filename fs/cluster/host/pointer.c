@@ -1,13 +1,14 @@
-/* The pointer to a cluster's checkpoints, as text in etcd. See host.h.
+/* Writes and parses the checkpoint pointer: the text in etcd that names a cluster's stored checkpoints. See host.h.
  *
- * Each number has 16 hex digits. One blank follows it, or a line feed after the last one of a line.
+ * Each number has 16 hex digits. One blank follows it, or a line feed after the last number of a line.
  *
  *	REVISION COUNT SEQ SIZE HASH PART_SIZE    the older checkpoint, as in struct mark
- *	REVISION COUNT SEQ SIZE HASH PART_SIZE    the newer one
- *	REVISION                                  the older one's, if the pointer is complete
+ *	REVISION COUNT SEQ SIZE HASH PART_SIZE    the newer checkpoint
+ *	REVISION                                  the older checkpoint's revision, only if pointer::complete is true
  *
- * The text begins with the oldest revision of etcd's history that the cluster needs. So the least of all pointers says how far
- * etcd may be compacted. A complete pointer needs no history, and begins with NO_HISTORY instead. */
+ * The text begins with the oldest etcd revision that the cluster still needs. So the pointer that sorts first among those
+ * of all clusters says how far etcd may be compacted. If pointer::complete is true, the cluster needs no old revisions,
+ * and the text begins with NO_HISTORY instead. */
 #include <inttypes.h>
 #include <stdio.h>
 

@@ -1,17 +1,17 @@
-/* A batch as bytes and back. See batch.h.
+/* Encodes and decodes a batch, which is one record of the cluster's log. See batch.h.
  *
- * A number is a varint. Bytes and strings have their length before them, see pack.h. In this order:
+ * A number is a varint. Bytes and strings are preceded by their length, see pack.h. The fields come in this order:
  *
  *	kind, mount, ordinal
- *	report       rules, sent_ns, time_ns, wall_ms, applied, history, seq, h, settled, checkpoint
- *	of a join    name, id, boot, ttl_ms, epoch
- *	of a gone    the mount and the ordinal of the silent session
- *	of a stored  revision, count, seq, size, hash, part_size
- *	pins         bytes: the numbers of files
- *	proposals    bytes: each proposal as bytes again, see proposal.c
+ *	report              rules, sent_ns, time_ns, wall_ms, applied, history, seq, h, settled, checkpoint
+ *	BATCH_JOIN only     name, id, boot, ttl_ms, epoch
+ *	BATCH_GONE only     the mount and the ordinal of the silent session
+ *	BATCH_STORED only   revision, count, seq, size, hash, part_size
+ *	pins                bytes: the numbers of the removed files that the sender has open
+ *	proposals           bytes: each proposal as bytes again, see proposal.c
  *	since version 2 of the rules, with zeros at the end left out: flags (1 asks, 2 ephemeral), waited_ms, beat_scan as bytes
  *
- * A later version may append members. This version skips them. */
+ * A later version may append fields. This version skips them. */
 #include "batch.h"
 
 #include "core/base/chain.h"

@@ -1,7 +1,9 @@
-/* Tells a host that has rebooted from a clone, which has a copy of its state directory. See machine.h.
+/* Distinguishes a rebooted host from a clone, which is another computer with a copy of the host's state directory.
+ * See machine.h.
  *
- * Both join with the host's id and another boot. Two boots of one machine never run at the same time, so they cannot both
- * have seen a join of the other. One of them may have: a batch of a dead boot can land late. */
+ * In both cases a join has a known host id and a new boot id. Two boots of one computer never run at the same time. So if
+ * each boot has seen a join of the other, one is a clone. It proves nothing if only one boot has seen the other's join,
+ * since etcd may commit a batch after its sender has rebooted. */
 #include "machine.h"
 
 #define ID_FACTOR 0x9e3779b97f4a7c15 /* any large odd number */

@@ -1,7 +1,8 @@
-/* Decides which removed files count towards the limits. See machine.h.
+/* Decides which removed files count towards the limits on files and space. See machine.h.
  *
- * A removed file stays until each host has reported on it, which a paused host does not do. Meanwhile it is excused, unless
- * a host has said that it is open. Between two batches that follows from the state, so it is not saved. */
+ * A removed file stays until each host has reported whether it has the file open, and a paused host does not report.
+ * Meanwhile the file is "excused": it does not count, unless a host has reported it as open. Between two batches, the set
+ * of excused files follows from the rest of the state, so checkpoints do not save it. */
 #include "core/state/node.h"
 #include "machine.h"
 

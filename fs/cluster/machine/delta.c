@@ -1,14 +1,15 @@
-/* The files of a delta, as bytes and back. See series.h.
+/* Encodes and decodes the files in a delta, which is a checkpoint with only the files that changed since an earlier
+ * checkpoint, its base. See series.h.
  *
- * The encoding is that of pack.h. In this order:
+ * The encoding is that of pack.h. The fields come in this order:
  *
- *	0            a checkpoint of version 1 of the rules begins with its count, which is never 0
- *	floor
+ *	0            marks a delta; a checkpoint of rules version 1 begins with its batch number, which is never 0
+ *	floor        the batch number of the oldest checkpoint that a load of this delta needs
  *	base         revision, count, seq, size, hash, part_size
  *	each file    its number
- *	             bytes: its attributes as in attributes_pack(), then folder and name of each name. None if it is gone
+ *	             bytes: its attributes as in attributes_pack(), then folder and name of each name. Empty if deleted
  *	             each changed range as bytes and its offset, then empty bytes
- *	0
+ *	0            ends the files
  *
  * The rest of the state follows, see snapshot.c. */
 #include <stdlib.h>

@@ -1,4 +1,6 @@
-/* Changes and writes in run/ and files/. A cluster's files come through the log and lie in memory. See machine.h. */
+/* Applies requests that create, rename, change or write the files in run/ and files/. See machine.h.
+ *
+ * In a cluster, file contents travel through the log, and every host keeps them in memory. */
 #include <stdlib.h>
 
 #include "core/rules/file_lock.h"

@@ -23,7 +23,9 @@
 /* How far a host's estimate of the cluster's time may be ahead of a batch that starts a TTL, a cooldown or a timeout. Without
  * this limit, a host with a fast clock could make that period expire too early. See machine::anchor. */
 #define AHEAD_NS (100 * MS)
-#define JOIN_SYNC_DIVISOR 20 /* a rejoin waits at most TTL / this for other hosts' batches */
+/* After joining, a host that has an audit log waits at most TTL / JOIN_SYNC_DIVISOR for other hosts to answer its join.
+ * The cluster distrusts a joining host's wall clock for the same time, see session::doubt_ns. */
+#define JOIN_SYNC_DIVISOR 20
 #define ELDERS 3             /* this many of the oldest hosts do the cluster's housekeeping */
 #define LEAD_MAX (1LL << 50) /* limit in ms on a wall clock's offset; prevents overflow */
 
@@ -115,7 +117,7 @@ struct session {
 	/* The next older session in each hash bucket, and the next live session. Each is a table position plus 1, or 0. */
 	uint32_t older[SESSION_INDEXES], next_live;
 
-	/* Correction of the wall clock after an outage, see wall.c. Since rules version 2. */
+	/* The next three members serve to correct the wall time after an outage, see wall.c. Since rules version 2. */
 	/* Total length of the outages since the host last reported its wall clock. The cluster's time stopped during them, so
 	 * this amount was added to the offset of the host's wall clock. */
 	int64_t shift_ms;
@@ -125,7 +127,8 @@ struct session {
 	uint64_t doubt_ns;
 	bool unlogged; /* true until the session's join is written to the audit log */
 
-	/* Local observations of this host. They are not in checkpoints, and do not affect the replicated state. */
+	/* The remaining members are local observations of this host. They are not in checkpoints, and do not affect the
+	 * replicated state. */
 	uint64_t heard_ns; /* this host's CLOCK_BOOTTIME when it applied the session's last batch */
 	struct beat beat;
 	struct told told;
@@ -149,7 +152,8 @@ struct machine_listener {
 	void (*outcome)(
 		void *context, const struct session *session, const struct outcome *outcome);
 	void *context;
-	/* Gets each claim with `latest` before the engine does. May be NULL. */
+	/* Called just before the engine gets a request with the option `latest`, which replaces its user's earlier
+	 * waiter. May be NULL. */
 	void (*latest)(void *context, const struct session *sender, const struct event *event);
 };
 
@@ -161,12 +165,15 @@ struct machine {
 	uint64_t last;    /* hash of the last applied batch */
 	uint64_t history; /* combined hash of all applied batches */
 	struct now now;   /* the cluster's time; `mono_ns` and `boot_ns` are always equal */
-	uint64_t shifted; /* last batch that corrected wall clock offsets for an outage */
+	/* Number of the last batch that corrected the offsets of the hosts' wall clocks for an outage. */
+	uint64_t shifted;
 	/* The length of an outage is deducted from cooldowns that began before it. A cooldown is known to be that old if its
 	 * grant's token is below this value. */
 	uint64_t dated;
-	/* The last batch whose host may have lost time, and could not measure it since one of its clocks had jumped. A host that
-	 * has not reported since then may still report that time, so the `dated` from before that batch applies to it. */
+	/* Keeps an outage that was not measured from shortening cooldowns that began after it. `count` is the number of
+	 * the last batch that may have followed such an outage, for example because a clock of its sender had jumped.
+	 * `dated` is machine::dated from before that batch. A host that has not reported since then may still report the
+	 * outage, and this older `dated` then decides which cooldowns are shortened. */
 	struct unmeasured {
 		uint64_t count, dated;
 	} unmeasured;
@@ -355,7 +362,8 @@ void wall_hear(struct machine *machine, struct session *sender, const struct bat
 void wall_agree(struct machine *machine, struct session *sender, const struct batch *batch,
 	struct now before);
 
-/* Notes that time may have been lost that no host has measured. A later report of it then shortens no later cooldown. */
+/* Records in machine::unmeasured that the current batch may follow an outage whose length no host has measured. If a host
+ * reports that outage later, cooldowns that begin from now on are not shortened by it. */
 void unmeasured_note(struct machine *machine);
 
 /* Estimates the cluster's current wall time between batches. `own` is this host's session, and `local` has this host's clocks.
@@ -414,8 +422,9 @@ void delete_pending_depart(struct machine *machine, const struct session *ended)
 /* Cancels the deletion of the files in run/ that the boot in `card` created, unless that boot was ephemeral and has left. */
 void delete_pending_spare(struct machine *machine, const struct host_card *card);
 
-/* Lets files be deleted without waiting for a batch from each idle host. If `batch` carries a beat scan, records in the
- * sessions the batch number that all hosts have finished handling, according to their beats. */
+/* Lets pending deletions of files finish without a batch from each idle host. Idle hosts report their progress in
+ * beats (keep-alives outside the log). If `batch` has a summary of those beats, raises each session's report::settled to
+ * the batch number that all hosts have reached. */
 void delete_pending_beat_scan(struct machine *machine, const struct batch *batch);
 
 /* Returns true if a file that still has a name was marked for deletion after batch number `settled`. Its deletion then waits

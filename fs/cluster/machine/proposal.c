@@ -1,8 +1,9 @@
-/* A proposal as bytes and back. See proposal.h.
+/* Encodes and decodes a proposal, which is one request in a batch. See proposal.h.
  *
- * A proposal has its ticket, its row in `forms`, and the parts that this row names, in the order of parts_pack(). A later version
- * may append members to it. This version skips them. tail_pack() has those members, since a close, a claim and the settings must
- * count under all rules. */
+ * An encoded proposal has its ticket, the index of its row in the table `forms`, and the parts that this row lists, in
+ * the order of parts_pack(). A later version of the protocol may append fields, which an older version skips. tail_pack()
+ * handles the appended fields. They extend a close, a claim and the settings, because those proposals must take effect
+ * under all versions. */
 #include "proposal.h"
 
 #include "core/base/duration.h"

@@ -67,7 +67,8 @@ static inline bool event_queues(const struct event *event)
 		(event->kind == EVENT_LEASE_TAKE && event->spec->timeout_ms > 0);
 }
 
-/* Returns true if an event is a command to a hold, which fails once that hold is lost. */
+/* Returns true if the event renews a hold, or sets its reason or its job's outcome. Such an event fails once the hold is
+ * lost. */
 static inline bool event_needs_hold(enum event_kind kind)
 {
 	return kind == EVENT_RENEW || kind == EVENT_REASON || kind == EVENT_OUTCOME;

@@ -1,7 +1,8 @@
-/* Takes ended sessions out of the table, so that it does not grow with the hosts that come and go. See machine.h.
+/* Removes ended sessions from the session table, so that the table does not grow as hosts come and go. See machine.h.
  *
- * A session that goes early leaves a tombstone. So machine::forgotten stays well behind the joins that are on their way,
- * and behind the hosts that are loading. */
+ * A session that is removed soon after its end leaves a short record, a tombstone. So only sessions that ended a while
+ * ago are forgotten entirely. That keeps machine::forgotten well below the log position of a host that is joining or
+ * loading. */
 #include "core/rules/hosts.h"
 #include "core/state/denial.h"
 #include "core/state/node.h"

@@ -1,4 +1,4 @@
-/* The table of the rules' versions. See rules.h. Rule "version-2". */
+/* The table of the features that each version of the cluster's protocol has. See rules.h. Rule "version-2". */
 #include "core/rules/hosts.h"
 #include "machine.h"
 

@@ -1,4 +1,5 @@
-/* Decides when a delta is due, what it has, and which ones stay. See series.h. */
+/* Decides when the next incremental checkpoint (delta) is due, which files it includes, and which older deltas stay in
+ * etcd. See series.h. */
 #include <stdlib.h>
 #include <sys/param.h>
 

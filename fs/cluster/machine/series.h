@@ -1,8 +1,10 @@
-/* The series of checkpoints, since version 2 of the rules. It is a part of the machine, so all hosts have the same.
+/* The series of incremental checkpoints, since version 2 of the protocol. The series is part of the replicated state, so
+ * it is the same on all hosts.
  *
- * Each checkpoint is a delta. It has the whole state but for the files. Of those it has only the changes since the last stored
- * delta, which is its base. A load reads a delta and its bases, back to its floor. To raise the floor, a delta takes some of the
- * oldest files along, as if they had changed. */
+ * Each checkpoint is a delta. It has the whole state except for the files. Of the files it has only the changes since the
+ * last stored delta, which is its base. A load reads a delta and its chain of bases, back to the oldest one that is still
+ * needed: the delta's floor. To keep that chain short, a delta also includes some of the files that were stored longest
+ * ago, as if they had changed. That raises the floor. */
 #ifndef FS_SERIES_H
 #define FS_SERIES_H
 

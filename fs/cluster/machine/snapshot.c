@@ -1,14 +1,14 @@
-/* Decides when a checkpoint is due, and writes and reads the machine as its bytes. See machine.h.
+/* Decides when a checkpoint is due, and encodes and decodes the replicated state as a checkpoint. See machine.h.
  *
- * The encoding is that of pack.h, and machine_pack() has the order:
+ * The encoding is that of pack.h. The fields come in this order, as in machine_pack():
  *
  *	since version 2 of the rules: the files that changed, see delta.c
- *	the place in the log, the chain, the time and the epoch
- *	the sessions with their outcomes, and the recalls
+ *	the position in the log, the number and hash of the last audit line, the time and the epoch
+ *	the sessions with their requests' results, and the pending breaks of holds
  *	the engine as bytes, see core/restore/replica.c
  *	version 1: the contents of all files
- *	the delete-pending files
- *	since version 2: the shifts of the wall clocks, the series, and the tombstones
+ *	the files that await deletion
+ *	since version 2: the corrections of the wall clocks, the series of checkpoints, and the tombstones
  *	since version 3: machine::dated
  *	since version 5: machine::unmeasured */
 #include <stdlib.h>

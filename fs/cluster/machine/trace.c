@@ -1,4 +1,5 @@
-/* Each file has a trace, which says from which delta on the series has all of it. See series.h. */
+/* Keeps a record (struct trace) for each file, which says how far back a load must read the incremental checkpoints to
+ * get the whole file. See series.h. */
 #include <stdlib.h>
 
 #include "core/state/node.h"

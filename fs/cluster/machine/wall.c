@@ -1,11 +1,15 @@
-/* The cluster's time of day: its own time, plus the median of the leads of the hosts' wall clocks. See machine.h.
+/* Computes the cluster's time of day. See machine.h.
  *
- * The cluster's time stands still in an outage, so every lead grows by the lost time. The first host that is back measures
- * that time with two clocks, and all leads are shifted by it. Their differences stay, so a wrong clock is still outvoted.
+ * A host's lead is its wall clock minus the cluster's monotonic time. The time of day is the cluster's time plus the
+ * median of the hosts' leads.
  *
- * A new boot cannot measure it, and its clock may be wrong. Its session is in doubt: it has no vote, and its join is not
- * logged yet. The doubt ends when another host answers the join. If none does, the others were down, and the new boot is
- * believed. */
+ * The cluster's time stands still during an outage, so every lead grows by the outage's length. The first host that is
+ * back measures that length with two clocks, and the cluster adds it to all leads. The differences between the leads
+ * stay, so a wrong clock is still outvoted.
+ *
+ * A freshly booted host cannot measure an outage, and its clock may be wrong. So its session is "in doubt": its lead does
+ * not count for the median, and its join is not yet written to the audit log. The doubt ends when another host answers
+ * the join. If no host does, the others were down, and the cluster trusts the new host's clock. */
 #include <stdlib.h>
 
 #include "core/rules/cooldown.h"

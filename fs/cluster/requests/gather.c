@@ -1,6 +1,7 @@
-/* Decides when the queue is sent. See state.h.
+/* Decides when this host sends its queued proposals as a batch. See state.h.
  *
- * A commit costs far more than a proposal. So the queue waits a moment where more proposals are about to come. Rule "gather". */
+ * A commit costs far more than one more proposal in a batch. So the host waits a moment if more proposals are likely to
+ * follow. Rule "gather". */
 #include <sys/param.h>
 
 #include "core/rules/file_lock.h"

@@ -1,4 +1,5 @@
-/* The tickets, and the queue of the proposals that are not sent yet. See state.h. */
+/* Creates, finds and frees tickets, each of which tracks one request of this host. Also keeps the queue of the proposals
+ * that are not sent yet. See state.h. */
 #include <stdlib.h>
 
 #include "core/rules/import.h"

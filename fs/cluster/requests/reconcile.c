@@ -1,4 +1,5 @@
-/* Compares the tickets with the log: after a load, after a restart of the server, and after a lost session. See state.h. */
+/* Brings this host's pending requests and holds into line with the cluster's state: after a load of the state, after a
+ * restart of the server, and after the loss of the session. See state.h. */
 #include <stdlib.h>
 
 #include "core/rules/hosts.h"

@@ -1,8 +1,11 @@
-/* Keeps a request with `latest` from overtaking a newer one of another host. See state.h. Rule "latest".
+/* Keeps a delayed request with the option `latest` from replacing a newer request of another host. See state.h.
+ * Rule "latest".
  *
- * The machine takes the order of commits for the order of requests. A stall breaks that, and only the stalled host can tell.
- * So this host notes when it learns of each rival, and fails its own request if that was clearly after the request was made.
- * The rival may still be the older one, so the request does not count as superseded. */
+ * Such a request replaces its user's earlier waiter for the same names, and the order in the log decides which is the
+ * earlier one. If a host stalls, its request can reach the log after a newer one, and only the stalled host can tell. So
+ * this host notes when it learns of each competing request (a rival). It fails its own request if it learned of a rival
+ * clearly after the request was made. The rival may still be the older one, so the failed request does not count as
+ * superseded. */
 #include <assert.h>
 #include <sys/param.h>
 

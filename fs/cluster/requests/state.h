@@ -22,18 +22,19 @@
  */
 enum ticket_state { TICKET_QUEUED, TICKET_SENT, TICKET_DECIDED, TICKET_HOLDING, TICKET_LOST };
 
-/* A request with `latest` on its way to the log. Its rivals are the requests with `latest` of other mounts that have the same
- * user and names. */
+/* Tracks a request with the option `latest` until it is in the log, so that it does not replace a newer waiter. Its
+ * rivals are other mounts' requests with `latest` for the same user and lock names. */
 struct race {
 	enum {
-		RACE_NONE, /* the ticket is no such request, or the log has it */
-		/* It stays in the queue while one batch goes ahead. If that batch stalls, a rival fails the request before it
-		 * can replace that rival. */
+		RACE_NONE, /* the request has no `latest`, or is already in the log */
+		/* The request stays queued while the host sends one batch without it. If that batch stalls and a
+		 * competing request arrives meanwhile, this request fails before it can replace the competing one. */
 		RACE_HELD,
 		RACE_RUNNING,
 	} step;
-	uint64_t key;      /* see rival_key() */
-	uint64_t until_ns; /* the request fails if this host learns of a rival after this time */
+	uint64_t key; /* hash of the request's user and lock names, from rival_key() */
+	/* The request fails if this host learns of another mount's competing request after this time. */
+	uint64_t until_ns;
 };
 
 struct ticket {
@@ -42,15 +43,17 @@ struct ticket {
 	struct timer timer; /* fires when the request times out or the hold's TTL ends */
 	enum ticket_state state;
 	enum event_kind kind;
-	enum err late;  /* the error to answer with if the request times out */
-	bool on_file;   /* true for a flock(2) or fcntl(2) lock, whose ticket ends at the grant */
-	bool queues;    /* true if the claim may wait for a busy lock */
-	bool latest;    /* true if the claim cancels its user's earlier waiter of this kind */
+	enum err late; /* the error to answer with if the request times out */
+	bool on_file;  /* true for a flock(2) or fcntl(2) lock, whose ticket ends at the grant */
+	bool queues;   /* true if the claim may wait for a busy lock */
+	/* True if the request has the option `latest`: it cancels its user's earlier waiter for the same names, if that
+	 * waiter has the option too. */
+	bool latest;
 	bool cools;     /* true if a grant starts a cooldown, which delays the next grant */
 	bool reports;   /* true if the proposal has the exit status of a holder's command */
 	uint32_t rules; /* oldest version of the cluster's protocol that has this event */
 	bool relies;    /* true if the proposal must fail when the current session ends */
-	/* True if the kernel resent the request after a restart of the server. The proposal may then already be in the log. */
+	/* True if the request was resent after a restart of the server. The proposal may then already be in the log. */
 	bool resent;
 	uint64_t number;   /* the request's number within this mount */
 	uint64_t claim;    /* id of the ticket's hold, or of the claim that the event names */
@@ -83,14 +86,20 @@ struct gather {
 
 #define RIVAL_ROWS 256
 
-/* The last requests with `latest` that other mounts have committed. */
+/* Records when this host last saw other mounts' requests with the option `latest`, in one row per user and lock names.
+ * This host's older requests with that option must not replace those requests. */
 struct rivals {
 	struct rival_row {
 		uint64_t key;
-		uint64_t seen_ns; /* when this host learned of the last one with that key */
+		/* When this host last learned of another mount's request with `latest` whose user and names hash to
+		 * `key`. */
+		uint64_t seen_ns;
 	} rows[RIVAL_ROWS];
-	uint64_t missed_ns; /* like `seen_ns`, for all requests that the rows may lack */
-	bool due;           /* true if there is a new rival or request since rivals_run() */
+	/* When this host last learned of requests with `latest` that `rows` may lack, because a load skipped their
+	 * batches or their row was reused. */
+	uint64_t missed_ns;
+	/* True if a request with `latest` has arrived, here or from another mount, that rivals_run() has yet to check. */
+	bool due;
 };
 
 struct requests {
@@ -146,16 +155,20 @@ void ticket_lose(struct cluster *cluster, struct ticket *ticket);
 /* Returns a hash of the user and the names of a claim with `latest`. */
 uint64_t rival_key(const struct event *event);
 
-/* Begins the race of a new ticket whose `proposal` has `latest`. */
+/* Starts tracking a new ticket whose `proposal` has the option `latest`. Holds the ticket back for one batch, and sets
+ * the time after which another mount's competing request makes it fail. */
 void race_begin(struct cluster *cluster, struct ticket *ticket, const struct proposal *proposal);
 
-/* Lets the held requests in the queue follow the batch that is being made. */
+/* Releases the queued requests with the option `latest` that were held back (RACE_HELD). They may be sent in the batch
+ * after the one that is being built. */
 void races_start(struct cluster *cluster);
 
-/* Fails the requests that are not in the log yet, and that a rival has overtaken. */
+/* Fails with ERR_LOG each request with the option `latest` that is not in the log yet, if another mount may have
+ * committed a newer request for the same user and names. */
 void rivals_run(struct cluster *cluster);
 
-/* After the grant of hold `id`, delays the next batch briefly: the new holder will probably send another request. */
+/* After the grant of hold `id`, delays the next batch briefly: the new holder will probably send another request. Does
+ * nothing if a process waits for the lock. */
 void gather_grant(struct cluster *cluster, uint64_t id);
 
 /* Decides whether the next batch may still wait for more proposals, now that `event` has been queued. `first` is true if the

@@ -1,11 +1,13 @@
-/* A host that is no elder keeps its session with beats, which are not in the log. See state.h.
+/* Sends beats: keep-alives that are written to etcd outside the log. An idle host uses them to keep its session, unless
+ * it is one of the three oldest hosts (the elders). See state.h.
  *
- * A beat is a put of the key beats/MOUNT.N, which no host watches. Its value is report::settled, a blank, and report::applied,
- * each as 16 hex digits.
+ * A beat is a write to the key beats/MOUNT.N, which no host watches. Its value is report::settled, a blank, and
+ * report::applied, each as 16 hex digits.
  *
- * The put compares the version of the session's key, so late copies fail after the next batch. That batch also deletes the beat.
- * The same transaction reads the log's key. The beat counts only once the watch has come that far, because a host that does not
- * follow the log must not keep its locks. */
+ * The transaction checks the version of the session's key, so a delayed copy of a beat fails after the session's next
+ * batch. That batch also deletes the beat. The transaction also reads the key "log" to learn where the log ends. The beat
+ * extends the session only once the host has applied the log up to there, because a host that does not follow the log
+ * must not keep its locks. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

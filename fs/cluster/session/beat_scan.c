@@ -1,9 +1,11 @@
-/* A host that presides reads the beats of the other hosts. See state.h.
+/* Reads the other hosts' beats (keep-alives outside the log), to see which hosts are alive. Only the three oldest hosts
+ * do that, or a host that stands in for them. See state.h.
  *
- * The oldest such host reports the result in batch::beat_scan, as a list of numbers:
+ * The oldest of these hosts reports the result in batch::beat_scan, as a list of numbers:
  *
- *	SETTLED                      the least report::settled of the other hosts if that frees a delete-pending file, else 0
- *	NUMBER SILENT_MS APPLIED     for each overdue session: the time since its last sign of life, and its progress then */
+ *	SETTLED                      the lowest report::settled of the other hosts if that lets a file be deleted, else 0
+ *	NUMBER SILENT_MS APPLIED     for each overdue session: its host number, the time since its last keep-alive, and the
+ *	                             number of batches that it had applied by then */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

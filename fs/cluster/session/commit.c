@@ -1,4 +1,4 @@
-/* Decides when this host sends a batch, and answers questions about the one on its way. See session.h. */
+/* Decides when this host sends its next batch to etcd, and reports on the batch that is in flight. See session.h. */
 #include "core/rules/hosts.h"
 #include "core/state/node.h"
 #include "fs/cluster/session/state.h"

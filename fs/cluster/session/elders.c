@@ -1,4 +1,6 @@
-/* Decides which host does the chores: an elder, or a host that stands in for silent elders. See state.h. Rule "stand-in". */
+/* Decides whether this host does the cluster's housekeeping, such as ending the sessions of silent hosts. That is the job
+ * of the three oldest hosts (the elders), or of a host that stands in when they are silent. See state.h.
+ * Rule "stand-in". */
 #include <sys/param.h>
 
 #include "fs/cluster/session/state.h"

@@ -1,4 +1,4 @@
-/* Decides when a host without a session asks for one. See session.h. */
+/* Decides when a host that has no session sends a join: the batch that asks the cluster for a new session. See session.h. */
 #include <sys/param.h>
 
 #include "core/rules/hosts.h"

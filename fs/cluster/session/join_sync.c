@@ -1,9 +1,10 @@
-/* After its join, a host waits for batches of the elders before it grants. See state.h.
+/* After its join, a host waits for the three oldest hosts to answer with a batch before it grants locks. See state.h.
  *
- * These answers bring the cluster's time and the others' chains. They also rule out a restore of etcd, after which a silent
- * host may have a hold that the log has lost. A host that has seen a lost batch never answers in its old session. So an answer
- * proves that the log is whole as far as its sender had read it. It covers a silent host only if the sender's session began
- * before that host's last batch. */
+ * The answers bring the cluster's time and the hashes of the other hosts' audit logs. They also rule out a restore of
+ * etcd from a backup, after which a silent host may still have a hold that the log has lost. A host that has seen a batch
+ * which etcd has lost never answers in its old session. So an answer proves that the log is complete as far as the
+ * answering host had read it. The answer also vouches for a silent host, but only if the answering host's session began
+ * before the silent host's last batch. */
 #include <sys/param.h>
 
 #include "fs/cluster/session/state.h"

@@ -1,7 +1,9 @@
-/* Keeps the session alive while a new server loads the state. See session.h. Rule "load-beat".
+/* Keeps the session alive with beats (keep-alives outside the log) while a restarted server loads the state from etcd.
+ * See session.h. Rule "load-beat".
  *
- * Such a server cannot read the log yet. So the beat's comparisons must rule out each way in which the log ends a session.
- * The beat's value is empty, and reports no progress. */
+ * The server cannot follow the log yet, so it would not see its session end. The comparisons in the beat's transaction
+ * must therefore rule out each way in which the log ends a session. The beat's value is empty, and reports no
+ * progress. */
 #include "fs/cluster/session/state.h"
 
 #define LOAD_BEATS 10              /* in one TTL */

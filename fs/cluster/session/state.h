@@ -76,7 +76,7 @@ struct own_beat {
 /* The last beat that a new server has sent during its load. */
 struct load_beat {
 	struct retry_call retry_call;
-	uint64_t deadline_ns; /* of the session, if this beat lands */
+	uint64_t deadline_ns; /* the session's new deadline if etcd stores this beat */
 	uint64_t due_ns;      /* the next beat is not sent before this time */
 };
 

@@ -1,8 +1,9 @@
-/* Compacts etcd after a checkpoint, as far as all clusters in it allow. See state.h.
+/* Compacts etcd's history after a checkpoint, as far as all clusters that share this etcd allow. See state.h.
  *
- * A compaction applies to all of etcd. A cluster that has not migrated keeps its log in etcd's history, so the compaction stops at
- * the oldest revision that any such cluster needs. Other programs read a key and then watch it from that revision. So a host
- * notes etcd's revision at one look, and compacts up to it at the next, unless space is short. */
+ * A compaction applies to all of etcd. A cluster that has not migrated from version 1 of the protocol keeps its log in
+ * etcd's history. So the compaction stops at the oldest revision that any such cluster needs. Other programs read a key
+ * and then watch it from that revision. To spare them, a host notes etcd's current revision, and compacts up to it only a
+ * few seconds later. If space is short, the host compacts at once. */
 #include <stdio.h>
 #include <sys/param.h>
 

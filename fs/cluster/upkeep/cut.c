@@ -1,7 +1,9 @@
-/* Deletes the entries that no checkpoint needs any more, and then asks for a compaction. See state.h.
+/* Deletes from etcd the old batches that no stored checkpoint needs any more, and then asks for a compaction.
+ * See state.h.
  *
- * A delayed batch has an earlier key than its place in the log. If the range of keys has such an entry that is still needed, the
- * transaction fails, and the next attempt leaves a wider margin. */
+ * A batch's key contains the last etcd revision that its sender saw, so a delayed batch has an older key than its place
+ * in the log suggests. If the range of keys to delete includes such a batch that is still needed, the transaction fails.
+ * The next attempt then ends the range earlier. */
 #include <sys/param.h>
 
 #include "fs/cluster/upkeep/state.h"

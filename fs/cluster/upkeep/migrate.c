@@ -1,7 +1,9 @@
-/* Frees a cluster of version 1 of the rules from etcd's history. See upkeep.h.
+/* Migrates a cluster from version 1 of the protocol, so that it no longer needs etcd's history of old revisions.
+ * See upkeep.h.
  *
- * Under that version a batch has no entry, so only etcd's history has it. A host sends such batches until it has seen the
- * version rise. Once all hosts have reported that, a checkpoint covers those batches, and its pointer is marked complete. */
+ * Under version 1 a batch has no key of its own, so it exists only in etcd's history. A host sends such batches until it
+ * has seen the version rise. Once all hosts have reported seeing the rise, a checkpoint replaces those batches. That
+ * checkpoint is stored with pointer::complete set, which allows etcd to be compacted. */
 #include "fs/cluster/upkeep/state.h"
 
 void migration_begin(struct cluster *cluster, const struct pointer *pointer)

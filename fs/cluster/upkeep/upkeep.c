@@ -1,4 +1,5 @@
-/* Passes replies and turns to the parts of this folder, and reports on them. See upkeep.h. */
+/* Dispatches etcd's replies and the work that is due to the other files of upkeep/. Also reports etcd's space usage for
+ * the status and the metrics. See upkeep.h. */
 #include "fs/cluster/upkeep/state.h"
 
 void upkeep_init(struct cluster *cluster)

@@ -1,4 +1,5 @@
-/* Keeps etcd small: stores checkpoints, deletes the entries before them, compacts, and watches the quota. */
+/* The interface of upkeep/, which limits the space that the cluster uses in etcd. It stores checkpoints, deletes the
+ * batches that they replace, compacts etcd's history, and monitors etcd's quota. */
 #ifndef FS_CLUSTER_UPKEEP_UPKEEP_H
 #define FS_CLUSTER_UPKEEP_UPKEEP_H
 
@@ -9,55 +10,66 @@
 void upkeep_init(struct cluster *cluster);
 void upkeep_finish(struct cluster *cluster);
 
-/* Take a reply if it is for this folder, and send the calls that are due. */
+/* upkeep_receive() handles etcd's reply to a call about checkpoints, old batches, compaction or the quota, and ignores
+ * other replies. upkeep_run() sends those calls when they are due. */
 void upkeep_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void upkeep_run(struct cluster *cluster);
 
-/* Returns true while a host that leaves should finish a checkpoint, or the deletion after it. */
+/* Returns true while this host is storing a checkpoint, or deleting the old batches after one. A host that is leaving the
+ * cluster waits until this is false. */
 bool upkeep_is_busy(const struct cluster *cluster);
 
-/* Add this folder's numbers to the metrics, and its members to the status. */
+/* upkeep_figures() fills in etcd's used bytes and its quota for the metrics. upkeep_view() appends the fields about
+ * etcd's space and compaction to `text`, for status.json. */
 void upkeep_figures(const struct cluster *cluster, struct cluster_figures *figures);
 void upkeep_view(const struct cluster *cluster, struct text *text);
 
 /* checkpoint.c */
 
-/* Computes a checkpoint if this batch made one due, and notes whether its sender confirms one. `differs`: the chain of a live
- * session differs from this host's. */
+/* Call this after applying `batch`. Computes a checkpoint if the batch has made one due and this host must store or check
+ * it. Also notes whether `sender` reports the same hash for the checkpoint that this host wants to store. `differs` is
+ * true if a live host's audit log differs from this host's. From protocol version 2 on, no report counts then. */
 void checkpoint_note(struct cluster *cluster, const struct session *sender,
 	const struct batch *batch, bool differs);
 
-/* Gives up the checkpoint that is being stored, and the deletion of entries. */
+/* Cancels the storing of a checkpoint in etcd, and any deletion of old batches that is in progress. */
 void checkpoint_drop(struct cluster *cluster);
 
 /* Notes that the newest checkpoint in etcd is damaged. */
 void checkpoint_damaged(struct cluster *cluster);
 
-/* Returns batch::asks and report::checkpoint for this host's next batch. */
+/* These supply two fields of this host's next batch. checkpoint_is_wanted() returns true if the host asks the cluster for
+ * a new checkpoint (batch::asks). checkpoint_hash() returns the hash of the last checkpoint that it computed
+ * (report::checkpoint). */
 bool checkpoint_is_wanted(const struct cluster *cluster);
 uint64_t checkpoint_hash(const struct cluster *cluster);
 
 /* migrate.c */
 
-/* Starts over from the pointer that a load has read. */
+/* Resets the progress of the migration from protocol version 1, which stored batches only in etcd's history. `pointer` is
+ * the checkpoint pointer that a load has just read, and says whether the cluster still needs that history. */
 void migration_begin(struct cluster *cluster, const struct pointer *pointer);
 
-/* Notes whether the batch with this count has an entry. `before` are the rules in force before that batch. */
+/* Records whether batch number `count` may exist only in etcd's history, so that no compaction loses it. `has_entry` is
+ * true if the batch also has an etcd key of its own. `before` has the protocol features that were in force before the
+ * batch. */
 void migration_note(
 	struct cluster *cluster, uint64_t count, bool has_entry, const struct rules *before);
 
-/* Returns true if the migration waits for a batch of this host. */
+/* Returns true if this host should send a batch to advance the migration from protocol version 1. The batch either
+ * reports that this host has seen the version rise, or asks for the checkpoint that ends the migration. */
 bool migration_needs_batch(const struct cluster *cluster, const struct session *own);
 
 /* quota.c */
 
-/* Counts the bytes of a batch. */
+/* Adds a batch of `len` bytes to the estimate of the space that is in use in etcd. */
 void quota_note(struct cluster *cluster, size_t len);
 
 /* Returns true if files must not grow, to leave etcd's last room to the heartbeats. */
 bool quota_is_tight(const struct cluster *cluster);
 
-/* Returns true if a reply is the status of one member. Its revision may be old. */
+/* Returns true if `reply` answers this host's query about etcd's space. A single etcd server answers that query, so the
+ * reply's revision may be out of date. */
 bool quota_awaits(const struct cluster *cluster, const struct etcd_reply *reply);
 
 #endif
