@@ -1,4 +1,5 @@
-/* An array that grows like a text, with items of one type. A failed allocation is remembered, not returned. */
+/* A growable array with items of one type. As in struct text, a failed allocation sets the flag `failed`, which stays
+ * set. */
 #ifndef CORE_ARRAY_H
 #define CORE_ARRAY_H
 

@@ -1,4 +1,5 @@
-/* Explains in words what is wrong with a refused name or spec. Reading them is spec.c's job; this is slower. */
+/* Explains in words what is wrong with a refused name or spec. The parsers of spec.c are faster, and give no
+ * explanation. */
 #ifndef CORE_EXPLAIN_H
 #define CORE_EXPLAIN_H
 
@@ -7,18 +8,23 @@
 
 struct text;
 
-/* Writes what name_check() refuses about `text[0..len)`: the part that is wrong, and what is allowed. Returns false,
- * with nothing written, if it is a name. */
+/* Writes into `why` which part of `text[0..len)` name_check() refuses, and what is allowed. Returns false, with nothing
+ * written, if the text is a valid name. */
 bool name_explain(const char *text, size_t len, struct text *why);
 
-/* The same for spec_parse(), and with `lease` for lease_parse(). */
+/* Writes into `why` what is wrong with the spec of a lock, or with that of a lease if `lease` is true. Returns false,
+ * with nothing written, if the spec is valid for spec_parse() or lease_parse(). */
 bool spec_explain(const char *text, size_t len, bool lease, struct text *why);
 
-/* The same for pattern_check(), and for terms_parse(). */
+/* Writes into `why` what is wrong with a name or `PREFIX*`. Returns false if pattern_check() accepts the text. */
 bool pattern_explain(const char *text, size_t len, struct text *why);
+
+/* Writes into `why` what is wrong with the name of a file in declared/. Returns false if terms_parse() accepts the
+ * text. */
 bool terms_explain(const char *text, size_t len, struct text *why);
 
-/* The same for freeze_key_parse(), if the text is no path. */
+/* Writes into `why` what is wrong with the name of a file in freezes/. Returns false if freeze_key_parse() accepts the
+ * text. The text must not be a path. */
 bool freeze_key_explain(const char *text, struct text *why);
 
 /* Appends untrusted bytes to a line that people read. Invalid UTF-8 and each character that is not safe for a terminal become

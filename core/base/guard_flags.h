@@ -3,8 +3,9 @@
 #ifndef CORE_GUARD_FLAGS_H
 #define CORE_GUARD_FLAGS_H
 
-/* These flags of open(2) together are the mark. No other program asks for both, neither has an effect on a lock's descriptor,
- * and a daemon before version 0.6.0 ignores them. With O_NONBLOCK they include IDLE_FLAGS of idle.h. */
+/* `lokt guard` opens a lock with both of these open(2) flags, to mark a run that will report its outcome. No other
+ * program asks for both. Neither flag has an effect on a lock's descriptor, and a daemon before version 0.6.0 ignores
+ * them. Together with O_NONBLOCK they include IDLE_FLAGS of idle.h. */
 #define GUARD_FLAGS (O_DSYNC | O_ASYNC)
 
 #endif

@@ -2,7 +2,8 @@
 #ifndef CORE_MOUNT_ADVICE_H
 #define CORE_MOUNT_ADVICE_H
 
-/* It names all three flags, since a container that lacks one usually lacks the others too. */
+/* Advice for mounting in a container. It names all three flags, since a container that lacks one usually lacks the others
+ * too. */
 #define ADVICE_CONTAINER                                                                           \
 	"a container needs --device /dev/fuse --cap-add SYS_ADMIN --security-opt "                 \
 	"apparmor=unconfined, or privileged: true in Kubernetes"
@@ -18,7 +19,8 @@
 #define MTAB_MISSING "fusermount3 cannot unmount for a user without " MTAB
 #define ADVICE_MTAB "as root, run ln -s ../proc/self/mounts " MTAB
 
-/* The folders are those of profiles/apparmor.d/fusermount3 in AppArmor's source. Ubuntu has it since 25.04. */
+/* Advice for when AppArmor confines fusermount3. The folders are those that profiles/apparmor.d/fusermount3 in AppArmor's
+ * source allows. Ubuntu has that profile since 25.04. */
 #define ADVICE_PROFILE                                                                             \
 	"mount below your home, /mnt, /media, /tmp or /run/user/UID, or allow the folder in "      \
 	"/etc/apparmor.d/local/fusermount3"

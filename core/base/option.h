@@ -25,24 +25,28 @@ bool is_name_byte(char c);
 /* An option of a spec. Options that set the same thing share a bit of `sets`, and exclude each other. */
 struct option {
 	const char *word;
-	const char *takes; /* what its value looks like; NULL: it takes none */
+	/* A description of the option's valid values, for messages; NULL if it takes no value. */
+	const char *takes;
 	unsigned sets;
-	unsigned folders; /* that allow it */
+	unsigned folders; /* the folders that allow the option: IN_LOCKS, IN_LEASES, IN_DECLARED */
 	int (*parse)(struct piece value, struct spec *spec);
 };
 
 /* Reads the value of `token=`. Returns OK or ERR_INVALID. */
 int token_parse(struct piece value, struct spec *spec);
 
-/* Reads the options after the '@' for one of the folders below. `rest.at` is NULL if there are none. */
+/* Parses `rest`, the options after a spec's '@', into `spec`. `rest.at` is NULL if there are no options. `folder` says
+ * whose options are allowed: IN_LOCKS, IN_LEASES or IN_DECLARED. Returns OK or an error. */
 int spec_options_read(struct piece rest, unsigned folder, struct spec *spec);
 
-/* Reads a spec for one of the folders below. Unlike spec_parse(), it accepts options that conflict. */
+/* Parses a whole spec, with the options that `folder` allows, such as IN_LOCKS or IN_LEASES. Returns OK or an error.
+ * Unlike spec_parse(), it accepts options that conflict. */
 int spec_read(const char *text, size_t len, unsigned folder, const struct spec_defaults *defaults,
 	struct spec *spec);
 
 #define OPTIONS 20
-#define SETS_OUTCOME 1024U /* in option::sets of each option that is only for rm */
+/* The bit in option::sets of `exit=` and `signal=`, which are only for the rm of a lease. */
+#define SETS_OUTCOME 1024U
 #define IN_LOCKS 1U
 #define IN_LEASES 2U
 #define IN_BOTH (IN_LOCKS | IN_LEASES)

@@ -6,10 +6,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The carry and the batches of a cluster store these numbers, so they never change. */
+/* The encoding of an outcome. The carry and the batches of a cluster store these numbers, so they must never change. */
 #define OUTCOME_NONE 0U
-#define OUTCOME_EXIT 1U     /* plus the exit code, 0 to 255 */
-#define OUTCOME_SIGNAL 256U /* plus the signal, 1 to 64 */
+#define OUTCOME_EXIT 1U     /* exit code N, 0 to 255, is the outcome OUTCOME_EXIT + N */
+#define OUTCOME_SIGNAL 256U /* signal N, 1 to 64, is the outcome OUTCOME_SIGNAL + N */
 #define OUTCOME_MAX (OUTCOME_SIGNAL + 64)
 
 /* Returns true if a job was ended by a signal. */
@@ -18,11 +18,13 @@ static inline bool outcome_is_signal(uint32_t outcome)
 	return outcome > OUTCOME_SIGNAL;
 }
 
-/* Return "exit" or "signal", and the number that goes with it. The outcome must not be OUTCOME_NONE. */
+/* Returns "exit" or "signal", by how the job ended. The outcome must not be OUTCOME_NONE. */
 static inline const char *outcome_word(uint32_t outcome)
 {
 	return outcome_is_signal(outcome) ? "signal" : "exit";
 }
+
+/* Returns the exit code or the signal number in an outcome, which must not be OUTCOME_NONE. */
 static inline uint32_t outcome_number(uint32_t outcome)
 {
 	return outcome - (outcome_is_signal(outcome) ? OUTCOME_SIGNAL : OUTCOME_EXIT);
@@ -31,7 +33,8 @@ static inline uint32_t outcome_number(uint32_t outcome)
 /* Reads `exit N` or `signal N`, with or without blanks around it. Returns OUTCOME_NONE for any other text. */
 uint32_t outcome_parse(const char *text, size_t len);
 
-/* Does the same for `outcome exit N` and `outcome signal N`, which are logged at once. */
+/* Parses `outcome exit N` or `outcome signal N`, by which a holder has its outcome logged at once, before its hold ends.
+ * Returns OUTCOME_NONE for any other text. */
 uint32_t outcome_parse_early(const char *text, size_t len);
 
 #endif

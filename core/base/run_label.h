@@ -1,5 +1,6 @@
-/* The label under which `lokt guard --grace` takes the lease of one run: any text, RUN_MARK, and RUN_DIGITS hexadecimal digits.
- * Such a lease is renewed for as long as its job runs, so the job has failed if it expires. */
+/* The owner label under which `lokt guard --grace` takes the lease of one run. The label is any text, then RUN_MARK, then
+ * RUN_DIGITS hexadecimal digits. Such a lease is renewed for as long as its job runs, so the job has failed if the lease
+ * expires. */
 #ifndef CORE_RUN_LABEL_H
 #define CORE_RUN_LABEL_H
 
@@ -10,7 +11,8 @@
 #define RUN_DIGITS 10
 #define RUN_LEN (sizeof(RUN_MARK) - 1 + RUN_DIGITS)
 
-/* Returns true if a label has that form. */
+/* Returns true if an owner label ends with RUN_MARK and RUN_DIGITS hexadecimal digits, as those of `lokt guard --grace`
+ * do. */
 static inline bool label_has_run(const char *label)
 {
 	const size_t len = strlen(label);

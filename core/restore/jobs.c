@@ -1,4 +1,4 @@
-/* The records of jobs in a checkpoint, and back. See state/state.h. */
+/* Writes the records of jobs into a checkpoint, and restores them from a checkpoint. See state/state.h. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,4 +1,5 @@
-/* The ranges of holds into a checkpoint, and back from it and from the lines that change them. See state/state.h. */
+/* Writes the byte ranges of holds into a checkpoint. Restores them from a checkpoint, and from the log lines that change
+ * them. See state/state.h. */
 #include "core/rules/file_lock.h"
 #include "core/state/state.h"
 

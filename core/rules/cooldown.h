@@ -1,6 +1,8 @@
-/* Cooldowns: after a grant with `every`, its names grant nothing to other requests with `every` for that long. A cooldown
- * outlives its hold and the machine. It counts as a lease of its user, and runs on CLOCK_BOOTTIME.
- * A request with `retry` passes it if its last run has failed. That replaces cooldown::run, and changes nothing else. */
+/* Cooldowns: after a grant with `every=TIME`, no other request with `every` gets the same names for that time. A cooldown
+ * outlives its hold and a reboot. It counts as a lease of its user, and runs on CLOCK_BOOTTIME.
+ *
+ * A request with `retry` is granted during a cooldown if the cooldown's last run has failed. Such a grant replaces
+ * cooldown::run, and changes nothing else in the cooldown. */
 #ifndef CORE_COOLDOWN_H
 #define CORE_COOLDOWN_H
 

@@ -1,33 +1,37 @@
-/* Imports: a privileged user gives the engine a lease, a cooldown, a freeze or a watch from another mount, or raises its tokens.
- * Each keeps its user, and ends at the same time of day as it would have there. */
+/* Imports: a privileged user gives the engine a lease, a cooldown, a freeze or a watch from another mount, or raises the
+ * engine's next token. Each imported item keeps its user, and ends at the same time of day as it would have on the other
+ * mount. */
 #ifndef CORE_IMPORT_H
 #define CORE_IMPORT_H
 
 #include "core/state/event.h"
 
-#define IMPORT_LINE_MAX 4096                /* bytes of event::line */
-#define IMPORT_TOKEN_MAX ((1ULL << 53) - 1) /* the highest that every reader of JSON gets exactly */
+#define IMPORT_LINE_MAX 4096 /* the most bytes in the line of an EVENT_IMPORT */
+/* The highest next_token that an import may set; every JSON parser still reads it exactly. */
+#define IMPORT_TOKEN_MAX ((1ULL << 53) - 1)
 
 struct engine;
 
-/* Applies an EVENT_IMPORT, and answers it. Its line is an object with the members of the line that it adds to the log:
+/* Applies an EVENT_IMPORT, and answers it. event::line is a JSON object in the form of the log line that the import adds.
+ * These are the kinds of line and their members:
  *
  *   token-jump       next_token
  *   import           name, token, owner, uid, mode, slots, take, slot or slot_list, ttl_ms, since, expires_at
  *   cooldown-import  name, token, owner, uid, every_ms, since, attempt, after_ms, run_token, exit or signal
  *   freeze           name, owner, uid, ttl_ms, since, expires_at, detail
- *   watch            name, uid, overdue_ms. Its time runs from the import, unless it brings trouble: failures,
- *                    failed_ts, due_ts, acked_ts, acked_uid and stopped_ts, as in struct job_past
+ *   watch            name, uid, overdue_ms. The watch's time runs from the import, unless the line has trouble:
+ *                    failures, failed_ts, due_ts, acked_ts, acked_uid and stopped_ts, as in struct job_past
  *
- * Before version 3 of the rules it skips take, exit and signal, and before version 4 attempt, after_ms and run_token.
- * Before version 6 it skips the trouble, and a freeze's since.
- * The answer is OK also if the thing has ended by now, or is here already. */
+ * Rules before version 3 ignore take, exit and signal. Those before version 4 ignore attempt, after_ms and run_token.
+ * Those before version 6 ignore a watch's trouble and a freeze's since. The answer is also OK if the imported item has
+ * already ended, or if the engine already has it. */
 void import_apply(struct engine *engine, const struct event *event, struct effects *fx);
 
 /* Returns the version of the rules that the members in the line of an EVENT_IMPORT need. */
 uint32_t import_rules(const struct event *event);
 
-/* Replays a record of the first three kinds. Returns OK, or with nothing changed ERR_NO_MEMORY or ERR_CORRUPT. */
+/* Replays a RECORD_TOKEN_JUMP, a RECORD_IMPORT or a RECORD_COOLDOWN_IMPORT. Returns OK. Otherwise nothing has changed,
+ * and it returns ERR_NO_MEMORY or ERR_CORRUPT. */
 int import_replay(struct engine *engine, const struct record *record);
 
 #endif

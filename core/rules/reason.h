@@ -10,13 +10,16 @@ struct engine;
 /* Returns true if a write to a hold or a lease begins with the word `reason`. */
 bool reason_is_meant(const char *text, size_t len);
 
-/* Reads such a write. Returns OK, or ERR_INVALID if the text is missing, longer than DETAIL_MAX, or has a NUL. */
+/* Parses a write of `reason TEXT`, for which reason_is_meant() is true, and stores TEXT in `reason`. Returns OK, or
+ * ERR_INVALID if TEXT is missing, is longer than DETAIL_MAX, or has a NUL. */
 int reason_parse(const char *text, size_t len, char reason[DETAIL_MAX + 1]);
 
-/* Applies an EVENT_REASON, and answers it. The same text again changes nothing, and another one gets ERR_EXISTS. */
+/* Applies an EVENT_REASON, which gives a hold its reason, and answers it. If the hold has a reason already, the same text
+ * changes nothing, and a different text gets ERR_EXISTS. */
 void reason_give(struct engine *engine, const struct event *event, struct effects *fx);
 
-/* Gives a hold a copy of a text, or with "" none. Returns false without memory; nothing has changed then. */
+/* Sets a hold's reason to a copy of `reason`. "" removes the reason. Returns false, with nothing changed, if there is no
+ * memory. */
 bool reason_set(struct engine *engine, struct claim *claim, const char *reason);
 
 #endif

@@ -1,7 +1,7 @@
 /* The table of freezes, and which of them apply to a name. rules/freeze.h says who may set them.
  *
- * A freeze is on a name, a path, `PREFIX*` or FREEZE_ALL. With a label it is a freeze of its own, so one name can have several.
- * Its key is the name of its file in freezes/, see struct freeze_key. */
+ * A freeze is on a name, a path, `PREFIX*` or FREEZE_ALL. Each freeze label makes a separate freeze, so one name can have
+ * several. A freeze's key is the name of its file in freezes/, see struct freeze_key. */
 #ifndef CORE_STATE_FREEZE_H
 #define CORE_STATE_FREEZE_H
 
@@ -10,20 +10,24 @@
 struct actor;
 
 struct freeze {
-	struct timer timer;      /* engine::thaws */
-	struct freeze *next;     /* in lock::freeze or engine::wide, sorted by name and label */
-	struct tree_node by_key; /* engine::wide_by_key, if it has no lock */
-	struct lock *lock;       /* NULL: it is on a prefix, or on everything */
+	struct timer timer; /* when the freeze ends; in engine::thaws */
+	/* The next freeze in the list lock::freeze or engine::wide, which is sorted by name and freeze label. */
+	struct freeze *next;
+	struct tree_node by_key; /* link in engine::wide_by_key, if `lock` is NULL */
+	struct lock *lock; /* the frozen lock; NULL if the freeze is on a prefix or on everything */
 	struct freeze_key key;
-	bool spares;  /* it leaves out the names of other teams, see governors_agree() */
-	uint32_t uid; /* of who set it last */
+	/* A freeze on a prefix skips the names that other teams have declared, see governors_agree(). */
+	bool spares;
+	uint32_t uid; /* the user who last set the freeze */
 	int32_t pid;
 	uint32_t host; /* the host of `pid`, as process_id::host */
 	uint64_t ttl_ms;
 	int64_t since_wall_ms, until_wall_ms;
-	int64_t began_ms; /* since_wall_ms, but from version 6 on a renewal does not move it */
+	/* When the freeze began, in ms since 1970. Unlike since_wall_ms, it stays at a renewal from version 6 of the
+	 * rules on. */
+	int64_t began_ms;
 	char owner[OWNER_MAX + 1];
-	char reason[DETAIL_MAX + 1]; /* as its owner wrote it; "" for none */
+	char reason[DETAIL_MAX + 1]; /* the reason that the user gave for the freeze; "" for none */
 };
 
 /* The order of engine::wide_by_key. `key` is a struct freeze_key. */
@@ -32,7 +36,7 @@ int freeze_compare(const void *key, const struct tree_node *node);
 /* Returns the freeze with exactly this key, or NULL. */
 struct freeze *freeze_find(const struct engine *engine, const struct freeze_key *key);
 
-/* Does the same for the name of a file in freezes/. */
+/* Returns the freeze whose file in freezes/ has this name, or NULL. */
 struct freeze *freeze_named(const struct engine *engine, const char *file);
 
 /* Returns the freeze with this key, which is created without a deadline if there is none. Returns NULL without memory. */
@@ -41,31 +45,36 @@ struct freeze *freeze_get(struct engine *engine, const struct freeze_key *key);
 /* Removes and frees a freeze. */
 void freeze_remove(struct engine *engine, struct freeze *freeze);
 
-/* Has each queue looked at in which a freeze may change something. NULL stands for all freezes on prefixes. */
+/* Marks each queue that this freeze may affect, so that the queue is checked again. A NULL `freeze` marks all queues, for
+ * a change that concerns all freezes on prefixes. */
 void freeze_touch(struct engine *engine, const struct freeze *freeze);
 
-/* Returns true if a freeze applies to a name. Only its key and freeze::spares count, so it may have ended. */
+/* Returns true if a freeze applies to a name. Reads only freeze::key and freeze::spares, so it also works for a freeze
+ * that has ended. */
 bool freeze_covers(const struct engine *engine, const struct freeze *freeze, const char *name);
 
 /* Steps through the freezes that apply to a name or a path. Begin with NULL. Returns NULL at the end. */
 const struct freeze *freeze_next(
 	const struct engine *engine, const char *name, const struct freeze *freeze);
 
-/* Returns a freeze that applies to a name, or NULL. One without a label or a prefix comes first, and then the one that ends last. */
+/* Returns the freeze to show for a name, or NULL if the name is not frozen. Prefers a freeze that has no freeze label and
+ * is not on a prefix. Otherwise returns the freeze that ends last. */
 const struct freeze *freeze_shown(const struct engine *engine, const char *name);
 
-/* Does the same for a lock. One on a file is frozen by any of its paths. */
+/* Returns a freeze that applies to a lock, or NULL. Chooses as freeze_shown() does. A lock on a file is also frozen by a
+ * freeze on any other hard link of that file. */
 const struct freeze *freeze_of(const struct engine *engine, const struct lock *lock);
 
-/* Returns true if a user's `ignore` passes a freeze with that label. It needs the right to lift the freeze, or to freeze under
- * a declaration that covers all its names. */
+/* Returns true if a user may bypass this freeze by naming its freeze label in the option `ignore`. The user needs the
+ * right to lift the freeze, or the right to freeze under a declaration that covers all the frozen names. */
 bool freeze_may_pass(
 	const struct engine *engine, const struct freeze *freeze, const struct actor *who);
 
 /* Returns true if a freeze keeps a waiter from its grant. */
 bool claim_frozen(const struct engine *engine, const struct claim *claim);
 
-/* Returns true if a waiter's pass lets it through a freeze. It then goes before the waiters that are frozen. */
+/* Returns true if a waiter bypasses a freeze on one of its names, by its option `ignore`. Such a waiter goes before the
+ * waiters that are frozen. */
 bool claim_passes(const struct engine *engine, const struct claim *claim);
 
 #endif

@@ -6,11 +6,17 @@
 
 #include "record.h"
 
-/* TYPE_NAMES: an array, which replaces the member before it if there are several names. TYPE_PATH: a path, of which only
- * the last name is read. TYPE_MODE: a mode as chmod(1) takes it. TYPE_SLOTS replaces TYPE_SLOT if there are several.
- * TYPE_END: locker::tail, written as the number of the last byte. TYPE_EXIT: record::exit, written as the code.
- * TYPE_USER: 1 + a uid, written as the uid.
- * No type is written as `true` or `false`, since released programs cannot skip those. */
+/* How a member of struct record is written in a log line. These types need a word:
+ *
+ *   TYPE_END    locker::tail, written as the number of the last byte
+ *   TYPE_EXIT   record::exit, written as the exit code
+ *   TYPE_USER   a uid plus 1, written as the uid
+ *   TYPE_NAMES  an array of names, written in place of the TYPE_NAME member if there are several names
+ *   TYPE_SLOTS  an array of slot numbers, written in place of the TYPE_SLOT member if there are several
+ *   TYPE_PATH   a path, of which only the last name is read back
+ *   TYPE_MODE   permission bits, as chmod(1) takes them
+ *
+ * No type is written as `true` or `false`, since released programs cannot skip those values. */
 enum type {
 	TYPE_U64,
 	TYPE_U32,
@@ -44,11 +50,11 @@ enum type {
 /* How one member of struct record is written and read. */
 struct member {
 	const char *key;
-	const char *written; /* the key as it stands in a line */
+	const char *written; /* the text before the value in a line: `,"KEY":` */
 	size_t written_len;
 	enum type type;
 	size_t offset;
-	uint64_t kinds; /* the kinds of record that have it */
+	uint64_t kinds; /* bit mask of the kinds of record that have this member, see BIT() */
 	bool optional;  /* left out when zero, empty or TIME_NONE */
 	const char *const *word;
 	size_t words;
@@ -61,7 +67,8 @@ extern const char *const kind_words[RECORD_KINDS], *const reason_words[REASONS];
 extern const struct member record_members[];
 extern const size_t member_count, line_member_count;
 
-/* The lines about holds and freezes have only so many of the first. They are the most frequent. */
+/* The log lines about holds and freezes use only the first `lock_member_count` entries of record_members[]. Those lines
+ * are the most frequent, so their writer skips the rest. */
 extern const size_t lock_member_count;
 
 #endif

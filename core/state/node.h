@@ -56,7 +56,7 @@ struct node {
 	uint32_t mode, uid, gid; /* `mode` has only the permission bits */
 	uint32_t links;          /* number of a file's names, or of a folder's subfolders */
 	uint32_t opens;          /* number of current opens, counted by the host */
-	uint32_t charged;        /* KiB that count towards the owner's space limit */
+	uint32_t charged;        /* KiB that count towards the space limit of the file's owner */
 	struct user *owner;
 	/* The entries that name this node. A folder has at most one. */
 	struct list names;

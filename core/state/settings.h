@@ -20,20 +20,21 @@ struct text;
  * it succeeds. It also knows the teams of declarations. fs/cluster/machine/rules.h has what each adds to a cluster. */
 #define RULES 6
 
-/* The default of max_jobs for one user, and for all. A cluster begins with them when it gets version 5. */
+/* The defaults of max_jobs: for one user, and for all users together. A cluster begins with these values when it moves to
+ * version 5 of the rules. */
 #define JOBS_OF_USER 256
 #define JOBS_OF_ALL 1024
 
 enum limit {
 	LIMIT_HOLDS,   /* descriptors that hold a lock, or have lost it */
-	LIMIT_WAITERS, /* interrupted ones too */
-	LIMIT_LEASES,  /* cooldowns too */
-	LIMIT_FREEZES, /* counted by freeze.c */
-	LIMIT_READERS, /* of the audit stream */
+	LIMIT_WAITERS, /* waiters, including interrupted ones that keep their place */
+	LIMIT_LEASES,  /* leases and cooldowns */
+	LIMIT_FREEZES, /* freezes, which rules/freeze.c counts itself */
+	LIMIT_READERS, /* readers of the audit stream */
 	LIMIT_VIEWS,   /* KiB of status and directory listings kept open */
-	LIMIT_NAMES,   /* in all holds and waits of the user */
-	LIMIT_FILES,   /* in run/ and files/, and their hard links */
-	LIMIT_SPACE,   /* KiB in those files */
+	LIMIT_NAMES,   /* lock names in all holds and waits */
+	LIMIT_FILES,   /* files in run/ and files/, and their hard links */
+	LIMIT_SPACE,   /* KiB in the files of run/ and files/ */
 	LIMIT_JOBS,    /* records of jobs, see job.h; unlimited before version 5 */
 	LIMITS
 };
@@ -44,23 +45,28 @@ struct limits {
 };
 
 struct settings {
-	uint32_t rules;       /* as RULES; 0: there are no settings */
-	uint64_t deadlock_ms; /* how long a claim waits before its first check; TIME_NONE: never */
-	uint64_t max_file;    /* largest size of a file in run/ or files/, in bytes */
+	/* The version of the rules in force, see RULES; 0 if the struct has no settings. */
+	uint32_t rules;
+	/* How long a waiter waits before its first deadlock check; TIME_NONE: it is never checked. */
+	uint64_t deadlock_ms;
+	uint64_t max_file; /* largest size of a file in run/ or files/, in bytes */
 	struct limits limits;
 };
 
 /* Sets the defaults: no limits and no deadlock checks. */
 void settings_init(struct settings *settings);
 
-/* Applies an EVENT_SETTINGS. Adds a record if it changes anything. */
+/* Applies an EVENT_SETTINGS. Adds a log record to `fx` if the settings change. */
 void settings_change(struct engine *engine, const struct event *event, struct effects *fx);
 
-/* Write and read the settings as an object with the names and values of the mount options. Reading skips unknown members. */
+/* Writes the settings as a JSON object with the names and values of the mount options. */
 void settings_write(const struct settings *settings, struct text *text);
+
+/* Reads the JSON object that settings_write() writes. Skips unknown members. */
 void settings_read(struct scan *scan, struct settings *settings);
 
-/* Returns text::narrow for what all hosts of a cluster must write alike. */
+/* Returns true if the rules are older than version 3, and so escape JSON strings as release 0.2.0 did. Use it as
+ * text::narrow for text that all hosts of a cluster must write alike. */
 static inline bool settings_are_narrow(const struct settings *settings)
 {
 	return settings->rules < 3;
@@ -78,8 +84,9 @@ static inline bool settings_have_version_6(const struct settings *settings)
 	return settings->rules >= 6;
 }
 
-/* Returns the total that binds a request of this user. From version 5 on none binds root, so that others cannot stop its jobs.
- * Files and imports are checked against `limits.total` itself. */
+/* Returns the limit on all users together that applies to a request by `uid`. From version 5 of the rules on it is
+ * UINT32_MAX for root, so that other users cannot stop root's jobs. Files and imports are checked against `limits.total`
+ * itself. */
 static inline uint32_t settings_total(
 	const struct settings *settings, uint32_t uid, enum limit limit)
 {

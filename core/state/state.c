@@ -1,4 +1,5 @@
-/* The functions of state.h and engine.h that the state and the rules call themselves. */
+/* The few functions of state.h and engine.h that state/ and rules/ call too. They are here, since those folders may not
+ * call engine.c. */
 #include "state.h"
 
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* What stands in the way of a request, for telling whoever was refused. */
+/* Finds what is in the way of a refused request, so that the refusal can be explained to its sender. */
 #ifndef CORE_OBSTACLE_H
 #define CORE_OBSTACLE_H
 
@@ -8,56 +8,70 @@ struct engine;
 
 enum obstacle_kind {
 	OBSTACLE_NONE,
-	OBSTACLE_HOLD,   /* of somebody else, or the lease of one */
-	OBSTACLE_WAITER, /* it came earlier */
+	OBSTACLE_HOLD,   /* another holder has the lock, by an open file or a lease */
+	OBSTACLE_WAITER, /* an earlier waiter is in the queue */
 	OBSTACLE_FREEZE,
 	OBSTACLE_COOLDOWN,
-	OBSTACLE_SLOTS,    /* the name is in use with another number of slots */
-	OBSTACLE_DECLARED, /* `name` is that of a declaration, and `count` its size or 0 */
+	OBSTACLE_SLOTS, /* the name is in use with another number of slots */
+	/* A declaration: `name` is its name or prefix, and `count` its number of slots or 0. */
+	OBSTACLE_DECLARED,
 	OBSTACLE_LIMIT,
 };
 
 struct obstacle {
 	enum obstacle_kind kind;
-	enum limit limit; /* OBSTACLE_LIMIT: which … */
-	bool of_all;      /* … and whether it is that of all users together */
-	bool lease;       /* OBSTACLE_HOLD: it is a lease */
-	/* OBSTACLE_SLOTS: how many; OBSTACLE_LIMIT: what it is set to, 0: not known. */
+	enum limit limit; /* for OBSTACLE_LIMIT: the limit that was reached */
+	bool of_all;      /* for OBSTACLE_LIMIT: the limit is that of all users together */
+	bool lease;       /* for OBSTACLE_HOLD: the hold is a lease */
+	/* For OBSTACLE_SLOTS, the lock's number of slots. For OBSTACLE_LIMIT, the limit's value, or 0 if that is not
+	 * known. */
 	uint32_t count;
-	uint32_t slots, free;        /* of a pool that has too few for a `take`; else 0 */
-	uint32_t outcome;            /* OBSTACLE_COOLDOWN: as in outcome.h */
-	int32_t pid;                 /* who holds, waits or froze it; 0: not known */
-	uint32_t host;               /* of `pid`, as process_id::host */
-	uint64_t token;              /* OBSTACLE_HOLD, OBSTACLE_COOLDOWN */
-	int64_t until_wall_ms;       /* when a freeze or a cooldown ends, since 1970 */
-	int64_t since_wall_ms;       /* when a cooldown began */
-	char name[NAME_MAX_LEN + 1]; /* which of the names; FREEZE_ALL: every name is frozen */
+	/* The total and the free slots of a pool that has too few for a request's `take`; otherwise 0. */
+	uint32_t slots, free;
+	/* For OBSTACLE_COOLDOWN: how its last run ended, encoded as in outcome.h. */
+	uint32_t outcome;
+	int32_t pid; /* the process that holds, waits for or has frozen the lock; 0 if not known */
+	uint32_t host;         /* the host of `pid`, as process_id::host; not set for a freeze */
+	uint64_t token;        /* for OBSTACLE_HOLD and OBSTACLE_COOLDOWN: the token of the grant */
+	int64_t until_wall_ms; /* when a freeze or a cooldown ends, in ms since 1970 */
+	int64_t since_wall_ms; /* when a cooldown's last run began, in ms since 1970 */
+	/* The name that has the obstacle; FREEZE_ALL if every name is frozen. */
+	char name[NAME_MAX_LEN + 1];
 	char owner[OWNER_MAX + 1];
-	char label[OWNER_MAX + 1];   /* OBSTACLE_FREEZE */
-	char reason[DETAIL_MAX + 1]; /* of a freeze or a hold, as its owner wrote it; "" for none */
+	char label[OWNER_MAX + 1]; /* for OBSTACLE_FREEZE: the freeze label, or "" */
+	/* The reason that a user gave for the freeze or the hold; "" for none. */
+	char reason[DETAIL_MAX + 1];
 };
 
-/* Each of these finds one kind of obstacle to a request for `names`, which are joined by '+'. They return false, with
- * `found` as it was, if there is none. */
+/* Finds a cooldown on one of `names`, which are joined by '+'. Returns false, with `found` unchanged, if there is
+ * none. */
 bool obstacle_cooldown(const struct engine *engine, const char *names, struct obstacle *found);
+
+/* Finds a name of `spec` that is declared or in use with another number of slots. Returns false, with `found` unchanged,
+ * if there is none. */
 bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct obstacle *found);
 
-/* The freeze that ends last, among those without the label `ignore`. That may be "". */
+/* Finds the freeze on one of `names` that ends last. Skips freezes with the freeze label `ignore`, unless that is "".
+ * Returns false, with `found` unchanged, if there is none. */
 bool obstacle_freeze(
 	const struct engine *engine, const char *names, const char *ignore, struct obstacle *found);
 
-/* The declaration that governs a name. obstacle_slots() finds one too, if that has another size. */
+/* Finds the declaration that governs a name. Returns false, with `found` unchanged, if there is none. obstacle_slots()
+ * also reports a declaration, if that has another number of slots than the request. */
 bool obstacle_declared(const struct engine *engine, const char *name, struct obstacle *found);
 
-/* The first holder, or the first waiter of a name that nobody holds. */
+/* Finds the first of `names` that is in use, and describes its first holder, or else its first waiter. Returns false,
+ * with `found` unchanged, if no name is in use. */
 bool obstacle_user(const struct engine *engine, const char *names, struct obstacle *found);
 
-/* The first holder of a pool that has fewer free slots than a spec takes. Returns false if there is none, or it takes one. */
+/* Finds a pool among a spec's names that has fewer free slots than the spec's `take`, and describes the pool's first
+ * holder. Returns false if there is no such pool, or if the spec takes only one slot. */
 bool obstacle_shortage(
 	const struct engine *engine, const struct spec *spec, struct obstacle *found);
 
-/* The limit that denied this user so many more `names` or `leases`, or one more of something else. `limits` are those that
- * it can have been, ended by LIMITS; the last of them was it if no other is reached. */
+/* Finds which limit refused a request by `uid`. The request needed `names` more of LIMIT_NAMES, `leases` more of
+ * LIMIT_LEASES, and one more of any other limit. `limits` lists the candidates, and ends with LIMITS. If none of them is
+ * reached, reports the last candidate. */
 void obstacle_limit(const struct engine *engine, uint32_t uid, const enum limit *limits,
 	uint32_t names, uint32_t leases, struct obstacle *found);
 

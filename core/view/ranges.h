@@ -1,4 +1,4 @@
-/* The bytes of a holder or waiter as JSON, for view.c alone. */
+/* Writes the byte ranges of a holder or a waiter as JSON. Only view.c includes this. */
 #ifndef CORE_VIEW_RANGES_H
 #define CORE_VIEW_RANGES_H
 

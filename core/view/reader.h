@@ -7,16 +7,20 @@
 struct declaration;
 struct freeze;
 
-/* What the host knows of that user. */
+/* The user who reads a status, as the engine's host knows that user. */
 struct reader {
 	uint32_t uid;
-	bool privileged; /* as in struct actor */
+	bool privileged; /* the user is the mount's owner, an admin, or root */
 	bool (*in_group)(void *context, uint32_t gid);
 	void *context;
 };
 
-/* Write the member "role" of a declaration, and "may" of a freeze. Both write nothing without view::reader. */
+/* Writes the JSON member "role": what the reading user is under a declaration, such as "member" or "stranger". Writes
+ * nothing if view::reader is NULL. */
 void view_role(const struct view *view, const struct declaration *declaration, struct text *text);
+
+/* Writes the JSON member "may": whether the reading user may "lift" a freeze, "pass" it, or do "none" of these. Writes
+ * nothing if view::reader is NULL. */
 void view_may(const struct view *view, const struct freeze *freeze, struct text *text);
 
 #endif
