@@ -1,4 +1,4 @@
-/* What the server before promised: answers that it had not given when it died, and whose lines are in the log. */
+/* Promises: replies that the previous server had not sent when it crashed, although their lines are in the log. */
 #ifndef FS_PROMISE_H
 #define FS_PROMISE_H
 

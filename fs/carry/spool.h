@@ -1,9 +1,11 @@
-/* The bytes of every request that was read and may be unanswered. The next server handles them again, on any kernel.
+/* The spool keeps the bytes of every FUSE request that was read and may be unanswered. The next server handles those
+ * requests again, on any kernel.
  *
- * The server reads requests straight into the intake, so it cannot crash between a read and a note of it. The intake is emptied
- * after each batch. A request that outlasts its batch has a copy in a chain of blocks.
+ * The server reads requests straight into a shared buffer, the intake, so a crash right after a read loses no request.
+ * The intake is emptied after each batch. A request that outlasts its batch is copied into a chain of blocks.
  *
- * A request stays here a little longer than its reply. The kernel knows which ones still wait: see wire_waits(). */
+ * A request stays in the spool for a short time after its reply. The kernel knows which requests still wait: see
+ * wire_waits(). */
 #ifndef FS_SPOOL_H
 #define FS_SPOOL_H
 

@@ -1,5 +1,6 @@
-/* Another log is where ours was: a file system was mounted over the state directory after the start, or another directory
- * was moved there. Its leases and freezes count, its tokens were granted, and whoever starts next will read it. */
+/* Continues in another log that has replaced this server's log. That happens if a file system is mounted over the state
+ * directory after the start, or if another directory is moved there. The other log's leases and freezes are valid, its
+ * tokens were granted, and the next server will read it. */
 #ifndef FS_TAKEOVER_H
 #define FS_TAKEOVER_H
 

@@ -1,9 +1,9 @@
-/* Keeps the disk away from the server's thread on a host of a cluster, so that a stalled disk cannot cost the session.
+/* Does the disk I/O of a cluster's host in a worker thread, so that a stalled disk cannot cost the host its session.
  *
- * New lines go to the backlog in the carry, where readers and the next server find them. A worker writes them to the disk. It
- * also saves the file "cluster" and runs errands, such as a read of older lines. While it has a job, journal::disk is *lent*:
- * the server's thread does not touch it. That thread waits for the worker only for a request that needs the disk, and only
- * for its *patience*. Only fs/log/ includes this. */
+ * New lines go to the backlog in the carry, where readers and the next server find them. The worker writes them to the
+ * disk. It also saves the file "cluster" and runs errands, such as a read of older lines. While the worker has a job,
+ * journal::disk is *lent* to it, and the server's thread does not touch the disk. The server's thread waits for the
+ * worker only for a request that needs the disk, and at most for copier::patience_ns. Only fs/log/ includes this. */
 #ifndef FS_COPIER_H
 #define FS_COPIER_H
 

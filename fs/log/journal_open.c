@@ -1,4 +1,4 @@
-/* The log from its opening to its first line. See journal.h. */
+/* Opens the log and prepares it for a new server's first line, and closes the log. See journal.h. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,4 +1,5 @@
-/* The log as its readers see it. In a cluster its newest lines are in the backlog, and the disk may be lent. See journal.h. */
+/* Reads the log for its readers. In a cluster the newest lines are in the backlog, and the worker of copier.h may be
+ * using the disk. See journal.h. */
 #include <sys/param.h>
 
 #include "backlog.h"

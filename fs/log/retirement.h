@@ -1,8 +1,9 @@
-/* The log of a single host that joins a cluster. If nothing in it is live, it moves into the folder single-host.TIME of the
- * state directory, which is then a state directory itself.
+/* Retires the log of a single host that joins a cluster. If nothing in that log is still in force, the log moves into the
+ * folder single-host.TIME of the state directory. That folder is then a state directory itself.
  *
- * The file "floor" has a token above all of that log. It is written before anything moves, and removed when the cluster's tokens
- * have reached it. So a mount after a crash finishes the work. */
+ * The file "floor" has a token that is higher than every token in the retired log. The file is written before anything
+ * moves, and removed when the cluster's tokens have reached its value. So after a crash the next mount finishes the
+ * work. */
 #ifndef FS_RETIREMENT_H
 #define FS_RETIREMENT_H
 

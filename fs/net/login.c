@@ -1,7 +1,7 @@
-/* Exchanges the user's password for a token. See member.h.
+/* Exchanges the etcd user's password for an authentication token. See member.h.
  *
- * Each login costs etcd a bcrypt hash, and the logins of a whole fleet outlast a session. So a token outlasts its connection
- * and is kept in use, and failed logins back off. */
+ * Each login costs etcd a bcrypt hash, so the logins of all hosts at once can take longer than a session lasts. Therefore
+ * a token is reused across connections and is kept in use, and failed logins back off. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>

@@ -1,7 +1,8 @@
-/* Notices renewed certificates. See member.h.
+/* Notices renewed TLS certificates. See member.h.
  *
- * Only a handshake shows them, and a connection may outlast them. So a second connection makes one from time to time. The dates
- * change only if it succeeds, since a warning must stay while the new certificates do not work. */
+ * Only a handshake shows the certificates, and a connection may outlast them. So a second connection makes a handshake
+ * from time to time. The known dates of expiry change only if that handshake succeeds, since a warning must stay while
+ * the new certificates do not work. */
 #include <time.h>
 
 #include "member.h"

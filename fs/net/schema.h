@@ -13,11 +13,13 @@ struct etcd_status {
 	bool learner;           /* it has no vote, and serves no client */
 };
 
-/* Append a request, and return the path of its method. */
+/* schema_call() appends the protobuf request for `call` to `out`, and schema_login() the request for a login. Each
+ * returns the path of its gRPC method. */
 const char *schema_call(struct text *out, const struct etcd_call *call);
 const char *schema_login(struct text *out, const char *user, const char *password);
 
-/* Return the ids of the cluster and of the member that have sent a response, or 0. */
+/* schema_cluster() returns the id of the etcd cluster that sent a response, and schema_member() the id of the member.
+ * Each returns 0 if the response has no such id. */
 uint64_t schema_cluster(struct pb message);
 uint64_t schema_member(struct pb message);
 
@@ -30,7 +32,8 @@ size_t schema_items(struct pb message, struct etcd_item items[ETCD_PAGE]);
 /* Takes the next event off a watch's response. Returns false if none is left. */
 bool schema_event(struct pb *message, struct etcd_reply *reply);
 
-/* Returns true if this response ends its watch, and writes the reason. After a compaction it stores the oldest revision. */
+/* Returns true if this response ends its watch, and writes why into `reason`. Stores etcd's oldest revision in `*oldest`
+ * if a compaction ended the watch, and otherwise 0. */
 bool schema_cancelled(struct pb message, char *reason, size_t room, int64_t *oldest);
 
 /* Reads the response to ETCD_STATUS. */
@@ -39,7 +42,8 @@ struct etcd_status schema_status(struct pb message);
 /* Returns the token in the response to a login. */
 struct pb schema_token(struct pb message);
 
-/* Returns the index in etcd's log that a simple token names. Returns 0 for another kind of token. */
+/* Returns INDEX, a position in etcd's log, from one of etcd's "simple" authentication tokens, which are LETTERS.INDEX.
+ * Returns 0 for another kind of token, such as a JWT. */
 uint64_t schema_token_index(const char *token);
 
 #endif

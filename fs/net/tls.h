@@ -4,27 +4,30 @@
 
 #include "address.h"
 
-/* When a certificate expires, and when the first of the CAs above it does. Both are since 1970, and 0 if unknown. */
+/* When a certificate expires, and the earliest time at which one of the CAs above it does. Both are in ms since 1970, and
+ * 0 if unknown. */
 struct expiry {
 	int64_t leaf_ms, ca_ms;
 };
 
 struct tls {
-	struct ssl_st *ssl; /* NULL: not begun */
+	struct ssl_st *ssl; /* OpenSSL's connection; NULL before tls_begin() and after tls_end() */
 	const struct client_options *options;
 	const struct address *address;
-	struct expiry member,
-		own; /* of the member's certificate and this host's; they outlast tls_end() */
+	/* When the etcd member's certificates expire, and when this host's do. Both stay valid after tls_end(). */
+	struct expiry member, own;
 };
 
-/* Returns true if the files of `options` can be used. */
+/* Returns true if the CA, certificate and key files that `options` names can be loaded. Otherwise fills in `failure`. */
 bool tls_check(const struct client_options *options, struct failure *failure);
 
-/* Reads the files again and prepares a handshake, which tls_read() drives. Returns false on failure. */
+/* Reads the CA, certificate and key files again and prepares a handshake, which tls_read() drives. Returns false on
+ * failure. */
 bool tls_begin(struct tls *tls, struct failure *failure);
 void tls_end(struct tls *tls);
 
-/* Returns the earliest time of expiry in both chains, or 0 if none is known. */
+/* Returns when the first certificate in the member's chain or in this host's chain expires, in ms since 1970. Returns 0
+ * if no such time is known. */
 int64_t tls_expiry(const struct tls *tls);
 
 /* Returns true once the handshake is complete. */
@@ -34,7 +37,8 @@ bool tls_is_ready(const struct tls *tls);
 bool tls_read(
 	struct tls *tls, const char *data, size_t len, struct text *plain, struct failure *failure);
 
-/* Appends all bytes that are due for the network to `out`. Empties `plain`, once the handshake is complete. */
+/* Appends to `out` all bytes that are to be sent on the network. Once the handshake is complete, it first encrypts
+ * `plain` and empties it. */
 void tls_write(struct tls *tls, struct text *plain, struct text *out);
 
 #endif

@@ -1,4 +1,4 @@
-/* The file names that users write outside run/ and files/. */
+/* Checks the file names that users give in the mount outside run/ and files/, and decides whether such a file exists. */
 #ifndef FS_NAMES_H
 #define FS_NAMES_H
 

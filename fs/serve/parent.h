@@ -1,4 +1,4 @@
-/* The server's side of its supervisor: it starts another when that one dies. */
+/* Lets the server start a new supervisor when its supervisor has died. */
 #ifndef FS_PARENT_H
 #define FS_PARENT_H
 

@@ -1,5 +1,5 @@
-/* Requests that wait until the name of their user is known, since it is the label of what they take. Everybody else
- * is served meanwhile. */
+/* Requests that wait until their user's name has been looked up, since that name becomes the owner label of what they
+ * take. Other requests are served meanwhile. */
 #ifndef FS_UNNAMED_H
 #define FS_UNNAMED_H
 

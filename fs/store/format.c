@@ -1,4 +1,4 @@
-/* See format.h. The newest file that begins with a whole line decides, as in recovery. */
+/* See format.h. As in recovery, the log's format is that of the newest file that begins with an intact line. */
 #include "format.h"
 
 #include <errno.h>

@@ -1,5 +1,5 @@
-/* The check before every other one: a log that a newer version of Lokt has written is left as it is. An older program
- * would take its lines for damage. */
+/* Checks the format of the log, before any other check. A log that a newer version of Lokt has written is left unchanged,
+ * since an older program would mistake its lines for damage. */
 #ifndef FS_FORMAT_H
 #define FS_FORMAT_H
 

@@ -1,6 +1,8 @@
-/* The file "cluster" of the state directory, which says that the directory belongs to a host of a cluster. It has one line:
- * the cluster's name and id, the host's id, the epoch, and 1 if the other hosts have rejected this host's log. Then follow the
- * id of the last mount that joined, the number of batches before it did, and etcd's own cluster id. Earlier releases skip those, and leave them out. */
+/* The file "cluster" of the state directory, which says that the directory belongs to a host of a cluster.
+ *
+ * The file has one line. It begins with the cluster's name and id, the host's id, the epoch, and 1 if the other hosts
+ * have rejected this host's log. Three more fields follow: the id of the last mount that joined, the number of batches
+ * before that join, and etcd's own cluster id. Earlier releases neither read nor write these three. */
 #ifndef FS_MEMBER_H
 #define FS_MEMBER_H
 

@@ -1,4 +1,5 @@
-/* The daemon that has a state directory: the file that is locked names it, for whoever is refused. */
+/* Records in a state directory's lock file which daemon uses the directory, so that a process that is refused the
+ * directory can name that daemon. */
 #ifndef FS_OCCUPANT_H
 #define FS_OCCUPANT_H
 

@@ -1,5 +1,5 @@
-/* What a mount hides: files that were in its directory before. A job that took its lock there holds none that anybody
- * else sees, and does not know it. */
+/* Looks for files that a mount hides, because they were in the mount point's directory before. A job that has locked such
+ * a file does not exclude any user of the mount, and does not know that. */
 #ifndef FS_HIDDEN_H
 #define FS_HIDDEN_H
 

@@ -1,5 +1,6 @@
-/* The check of a mount without state=. With another directory than before it would be a second lock service for the same
- * path, and grant every held or frozen lock again. */
+/* Checks that a mount without state= does not abandon the state directory that served its mount point before. With
+ * another directory the mount would be a second lock service for the same path, and would grant every held or frozen lock
+ * again. */
 #ifndef FS_PREDECESSOR_H
 #define FS_PREDECESSOR_H
 

@@ -1,4 +1,5 @@
-/* See progress.h. The text is "SEQ HASH END TOKENS TIME STATE". A file also has a NUL and the mount point. */
+/* See progress.h. The note's text is "SEQ HASH END TOKENS TIME STATE". If the note is in a file, a NUL and the mount
+ * point follow. */
 #include "progress.h"
 
 #include <dirent.h>

@@ -1,9 +1,11 @@
-/* Which state directories have served a mount point.
+/* Notes and finds the state directories that have served a mount point.
  *
- * The note is an extended attribute of the directory below the mount. So every user and every spelling of the path finds
- * it, and it disappears with the mount point. The lock file of a state directory also names its mount point (occupant.h).
- * That finds the default directories and those in them, such as the unit's, without a note. Where the attribute cannot be
- * written or would not survive a reboot, a link in the default directory adds a state directory to these. */
+ * The note is an extended attribute of the directory that the mount covers. So every user and every spelling of the path
+ * finds the note, and it disappears with the mount point.
+ *
+ * The lock file of a state directory also names its mount point (occupant.h). So the default state directories, and the
+ * state directories inside them such as the systemd unit's, are found without a note. Where the attribute cannot be
+ * written or would not survive a reboot, a link in the default directory adds a state directory to that search. */
 #ifndef FS_SERVED_H
 #define FS_SERVED_H
 

@@ -9,8 +9,9 @@
  * it takes the right to trace the thread. */
 bool caller_reads_link(int32_t tid);
 
-/* Returns false if the thread is seen to have no mapping of this file. `device` is its file system, such as "0:53". Unlike
- * the system call, the mappings are visible under Yama's ptrace_scope. */
+/* Returns false if the thread certainly has no memory mapping of the file `inode`, and true if it has one or may have
+ * one. `device` is the file's file system, such as "0:53". Yama's ptrace_scope hides a thread's system call, but not its
+ * mappings. */
 bool caller_may_map(int32_t tid, const char *device, uint64_t inode);
 
 #endif

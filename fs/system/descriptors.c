@@ -1,6 +1,7 @@
-/* See descriptors.h. A pipe costs a readlink(2). A file costs a statx(2) too, which the kernel answers by itself
- * because of AT_STATX_DONT_SYNC. That call asks for no field: FUSE then reports the device even of a mount that is
- * closed to us, and the inode of any other. Only a file on a wanted device is examined further. */
+/* See descriptors.h. Examining a pipe costs a readlink(2). A file also costs a statx(2), which the kernel answers by
+ * itself because of AT_STATX_DONT_SYNC. The statx(2) asks for no field. FUSE then reports the device even for a mount
+ * that this process may not access, and also the inode for any other mount. Only a file on a wanted device is examined
+ * further. */
 #include "descriptors.h"
 
 #include <ctype.h>

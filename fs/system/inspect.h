@@ -1,8 +1,9 @@
 /* Inspects another process without ever waiting for it.
  *
- * Most of /proc/PID, kcmp(2) and process_madvise(2) take locks that the process can hold while it waits for this
- * server, or for another file system (fact 37). They can also drop the last reference to its memory, and must then
- * write its mapped files back. So a thread makes these calls, and the caller gives up if that thread is blocked. */
+ * Most of /proc/PID, kcmp(2) and process_madvise(2) take locks that the process can hold while it waits for this server,
+ * or for another file system (fact 37 in fs/FUSE.md). These calls can also drop the last reference to the process's
+ * memory, and must then write its mapped files back. So a thread makes the calls, and the caller gives up if that thread
+ * is blocked. */
 #ifndef FS_INSPECT_H
 #define FS_INSPECT_H
 

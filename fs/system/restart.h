@@ -1,4 +1,4 @@
-/* The way out for a server that cannot go on for now. */
+/* Ends a server that lacks memory or descriptors, so that a new server can try again. */
 #ifndef FS_RESTART_H
 #define FS_RESTART_H
 

@@ -1,4 +1,4 @@
-/* A thread that does one job at a time, for an owner that limits how long it waits for the job. */
+/* A thread that does one job at a time. The thread that starts a job can wait for it with a deadline. */
 #ifndef FS_WORKER_H
 #define FS_WORKER_H
 

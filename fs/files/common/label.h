@@ -1,11 +1,13 @@
-/* The label of a request for a lease. A user's name can change while it has a lease: see system/users.h. */
+/* Chooses the owner label of a request for a lease. The default is the user's name, which can change while the user has a
+ * lease: see system/users.h. */
 #ifndef FS_LABEL_H
 #define FS_LABEL_H
 
 #include "daemon.h"
 
-/* Returns the spec's label, or else the user's name. If the user has its lease on these names under its former name or its
- * number, it returns that instead. The text is valid as long as that of user_name(). */
+/* Returns the owner label for a request for a lease: the one in the spec, or else the user's name. If the user already
+ * has a lease on these names under a former name or under its uid, returns that lease's label instead of the name. The
+ * text is valid as long as a result of user_name(). */
 const char *lease_label(const struct daemon *daemon, const struct spec *spec, uint32_t uid);
 
 #endif

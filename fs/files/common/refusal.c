@@ -1,5 +1,5 @@
-/* See refusal.h. Refused requests come in loops, so only numbers and short texts are kept, in an entry that the
- * thread's number chooses. Whoever comes to the same entry later takes it over. */
+/* See refusal.h. Programs repeat refused requests in loops, so a refusal must be cheap: only numbers and short texts are
+ * kept. The thread's id selects an entry in a fixed table, and a later refusal with the same entry overwrites it. */
 #include "refusal.h"
 
 #include <errno.h>

@@ -1,9 +1,9 @@
-/* The sizes of texts that are made when they are opened: status, metrics, leases and freezes.
+/* The sizes of the files whose text is generated when they are opened: status, metrics, leases and freezes.
  *
- * For sendfile(2), splice(2) and mmap(2) the kernel reads through its page cache and stops at the size that it
- * knows of the inode. So every look-up of such a file returns a new inode, and its open tells the kernel the
- * size of the text. An inode that is opened once more, through /proc/PID/fd, has several texts: the cache gets
- * the first, and reads of the others through it fail with EINVAL, at which programs fall back to read(2). */
+ * For sendfile(2), splice(2) and mmap(2) the kernel reads through its page cache, and stops at the inode's size as it
+ * knows it. So every look-up of such a file returns a new inode, and the open gives the kernel the size of the text. An
+ * inode that is opened again, through /proc/PID/fd, has several texts. The page cache gets the first text. Reads of the
+ * other texts through the cache fail with EINVAL, and programs then fall back to read(2). */
 #ifndef FS_SIZES_H
 #define FS_SIZES_H
 

@@ -1,7 +1,8 @@
 /* Refuses the waiters that have lost the right to a declared name, so that they do not keep others from the lock.
  *
- * Only a waiter's own host knows its groups. The host checks its waiters after a change in declared/, and then twice a second
- * those that lack the right. A waiter has two seconds to regain it, since install(1) closes a declaration for a moment. */
+ * Only a waiter's own host knows the waiter's Unix groups. The host checks all its waiters after a change in declared/.
+ * It then checks those that lack the right twice a second. A waiter has two seconds to regain the right, since install(1)
+ * makes a declaration unwritable for a moment. */
 #ifndef FS_STRANGERS_H
 #define FS_STRANGERS_H
 
@@ -15,7 +16,8 @@ void stranger_note(struct daemon *daemon, struct request *request);
 /* Returns when strangers_check() is due (CLOCK_MONOTONIC, ns), or NEVER. */
 uint64_t strangers_deadline(const struct daemon *daemon);
 
-/* Checks the waiters. The refusals are given by the next requests_settle(). */
+/* Checks this host's waiters against the declarations, and refuses those that have lacked the right for two seconds. The
+ * next requests_settle() sends the refusals. */
 void strangers_check(struct daemon *daemon);
 
 #endif

@@ -1,7 +1,9 @@
-/* The notes (note.h) of holds in locks/. A lost hold keeps conflicting opens and leases out until its last close.
+/* Keeps the notes (note.h) of holds in locks/. A hold that was lost with the host's session keeps conflicting opens and
+ * leases out until its last close.
  *
- * A process that has the descriptor of the lost hold passes it. Otherwise `exec 9>locks/x` would wait for its own descriptor 9.
- * If its descriptors cannot be seen, the opener and its descendants pass. */
+ * A lost hold does not block a process that has the hold's descriptor. Otherwise `exec 9>locks/x` would wait for its own
+ * descriptor 9. If a process's descriptors cannot be seen, the hold's opener and the opener's descendants are let
+ * through. */
 #ifndef FS_LOST_HOLD_H
 #define FS_LOST_HOLD_H
 

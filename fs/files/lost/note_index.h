@@ -1,4 +1,5 @@
-/* Finds the notes of note.h by owner, open file or session, however many their file has. */
+/* An index that finds the notes of granted locks (note.h) by lock owner, open file or session. It stays fast however many
+ * notes one file has. */
 #ifndef FS_NOTE_INDEX_H
 #define FS_NOTE_INDEX_H
 

@@ -1,7 +1,7 @@
 /* flock(2), fcntl(2) and lockf(3) on the files of the mount. core/rules/file_lock.h has the rules.
  *
- * The log names the open file and the owner of each lock. So a request that the kernel resends finds its own hold, and
- * needs no promise. */
+ * The log names the open file and the lock owner of each lock. So a request that is handled again after a crash finds its
+ * own hold, and needs no saved reply (carry/promise.h). */
 #ifndef FS_FILE_LOCK_H
 #define FS_FILE_LOCK_H
 

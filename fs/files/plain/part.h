@@ -1,8 +1,9 @@
-/* The bytes that a call of fcntl(2) is about (its part), and the mounts on which they may be less than the whole file.
+/* The byte range of an fcntl(2) lock, called its part, and which mounts allow a part that is less than the whole file.
  *
  * Hosts do not share their page caches. SQLite's WAL mode relies on a shared mapping under locks on single bytes, so
- * across hosts it would lose rows without an error. Therefore a mount of a cluster has parts or shared mappings, never
- * both. The choice is fixed when it is mounted, because the kernel asks about mappings only once. */
+ * across hosts it would lose rows without an error. Therefore a mount of a cluster allows either locks on parts or shared
+ * mappings, never both. The choice is fixed at the time of the mount, because the kernel asks about mappings only
+ * once. */
 #ifndef FS_PART_H
 #define FS_PART_H
 

@@ -12,7 +12,8 @@
 #include "fs/system/fuse.h"
 #include "fs/files/common/handle.h"
 
-/* An inode number consists of the file's number and, above that, its type. */
+/* The bit that marks the inode number of a file in run/, files/ or declared/. The bits below INODE_TYPE have the file's
+ * node number, and the bits from INODE_TYPE on have its type. */
 #define INODE_TREE (1ULL << 48)
 #define INODE_TYPE 44
 
@@ -32,14 +33,17 @@ static inline uint64_t plain_number(uint64_t inode)
 /* Returns the file with this inode, or NULL if it has left the engine. */
 struct node *inode_node(const struct daemon *daemon, uint64_t inode);
 
-/* Does the same, but also finds a removed file that is kept for the kernel, see fs/engine/removed.h. */
+/* Returns the file with this inode, or NULL. Unlike inode_node(), also finds a removed file that is kept for the kernel,
+ * see fs/engine/removed.h. */
 struct node *inode_known(const struct daemon *daemon, uint64_t inode);
 
 /* Returns run/, files/ or declared/ for its name in the root directory, or NULL for any other name. */
 struct node *plain_root(const struct daemon *daemon, const char *name);
 
-/* Return the file with this name in a folder, or NULL; and write the names of all files there, each with its NUL. */
+/* Returns the file with this name in a folder, or NULL. */
 struct node *plain_named(const struct daemon *daemon, uint64_t folder, const char *name);
+
+/* Writes the names of all files in a folder, each followed by a NUL. */
 void plain_names(const struct daemon *daemon, uint64_t folder, struct text *names);
 
 /* Fills in the attributes for stat(2). */
@@ -55,11 +59,14 @@ void plain_reply_entry(struct daemon *daemon, fuse_req_t req, struct node *node)
  * right to search it. */
 enum { MAY_SEARCH = 1, MAY_WRITE = 2, MAY_READ = 4 };
 
-/* Check whether the calling process has these rights to a file, may open it with `flags` of open(2), or may set these
- * attributes. Return 0, EACCES or EPERM. `opened`: the size is set through an open file. plain_may_set() also clears the
- * set-group-ID bit in a new mode if this user may not set it. */
+/* Checks that the calling process has `rights` to a file, which are bits such as MAY_READ. Returns 0, EACCES or EPERM. */
 int plain_may(const struct daemon *daemon, fuse_req_t req, uint64_t inode, unsigned rights);
+
+/* Checks that the calling process may open a file with these `flags` of open(2). Returns 0, EACCES or EPERM. */
 int plain_may_open(const struct daemon *daemon, fuse_req_t req, uint64_t inode, int flags);
+
+/* Checks that the calling process may set the attributes `to_set`. `opened` is true if the size is set through an open
+ * file. Clears the set-group-ID bit in a new mode if this user may not set that bit. Returns 0, EACCES or EPERM. */
 int plain_may_set(const struct daemon *daemon, fuse_req_t req, uint64_t inode, struct stat *attr,
 	int to_set, bool opened);
 
@@ -92,7 +99,7 @@ void plain_remove(struct daemon *daemon, fuse_req_t req, uint64_t folder, const 
 void plain_rename(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
 	uint64_t to, const char *new_name, unsigned flags);
 
-/* Open files. */
+/* The operations on open files in run/, files/ and declared/. */
 void plain_open(struct daemon *daemon, fuse_req_t req, uint64_t unique, uint64_t inode, int flags);
 void plain_create_open(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
 	mode_t mode, int flags);
@@ -102,14 +109,15 @@ void plain_write(struct daemon *daemon, fuse_req_t req, struct handle *handle, c
 	size_t size, off_t offset, const struct fuse_file_info *fi);
 void plain_fsync(struct daemon *daemon, fuse_req_t req, uint64_t inode);
 
-/* Returns the file of a handle if that was opened after the removal, else NULL. */
+/* Returns a handle's file if the file was already removed when it was opened. Otherwise returns NULL. */
 struct node *plain_removed(const struct handle *handle);
 
-/* Replies to request `unique` that the file is open, with its entry if it was `created`. */
+/* Replies to the open request with the FUSE id `unique` that `node` is open. With `created`, the reply also has the new
+ * file's directory entry. */
 void plain_reply_open(
 	struct daemon *daemon, fuse_req_t req, uint64_t unique, struct node *node, bool created);
 
-/* Counts node::opens in a new engine. */
+/* Counts the open handles of each file into node::opens, after the host has got a new engine. */
 void plain_recount(struct daemon *daemon);
 
 /* Recovers the writes that were made after the last lines of the log, and ends files that have no name and are not open.

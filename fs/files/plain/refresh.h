@@ -1,9 +1,11 @@
-/* Before a grant in a cluster, the kernel gets the size of each open file that another host has changed, and drops its pages.
- * It uses both without asking: for sendfile(2), splice(2), mappings, RWF_APPEND and the offset after an append.
+/* Before a grant in a cluster, makes the kernel refresh each open file that another host has changed. The kernel must
+ * learn the file's size and drop its cached pages, since it uses both without asking the server. It does so for
+ * sendfile(2), splice(2), mappings, RWF_APPEND and the offset after an append.
  *
- * No notification can make a file shorter, and one that drops pages waits for reads that only the server can answer. So the
- * prober (fs/system/prober.h) looks up a name that exists for it alone, and the reply is the stale file. That reply has a
- * modification time that is a few nanoseconds off. The kernel drops the pages for it, and the prober sees that it was taken. */
+ * No FUSE notification can make a file shorter, and a notification that drops pages waits for reads that only the server
+ * can answer. So the prober (fs/system/prober.h) looks up a name that only it can see, and the server replies with the
+ * stale file. That reply has a modification time that is a few nanoseconds off. The changed time makes the kernel drop
+ * the pages, and shows the prober that the kernel has accepted the reply. */
 #ifndef FS_REFRESH_H
 #define FS_REFRESH_H
 

@@ -18,7 +18,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define RESERVE_ASIDE "reserve.0" /* for a torn end of the log, which must be quarantined */
+/* A file that reserves space for quarantining a torn end of the log. */
+#define RESERVE_ASIDE "reserve.0"
 
 struct disk;
 struct segment;
@@ -28,8 +29,9 @@ struct reserve {
 	uint64_t room;    /* bytes from the start of the last file that are known to be allocated */
 	uint64_t each;    /* bytes that both reserve files are known to have, or 0 */
 	uint64_t dropped; /* bytes of history that this server has given up for lack of space */
-	uint64_t reused;  /* files that it has written over */
-	uint64_t told_ns; /* CLOCK_MONOTONIC of the last message about that, or 0 */
+	uint64_t reused;  /* number of files that this server has overwritten to continue the log */
+	/* Time of the last warning about a full disk, on CLOCK_MONOTONIC; 0 if there was none. */
+	uint64_t told_ns;
 };
 
 /* Returns true if this errno means a full disk. */
@@ -41,15 +43,17 @@ static inline bool no_space(int err)
 /* Chooses the margin for disk::dir, and forgets what was allocated. */
 void reserve_init(struct disk *disk);
 
-/* Allocates the reserve files, and then the margin of a file that has `size` bytes of lines, `checkpoint` of them in its
- * first. `room` is as reserve::room for that file, and is raised. Returns 0, or an errno for which no_space() is true. */
+/* Allocates disk space for the reserve files, and then for the margin past the last line of the log file `fd`. That file
+ * has `size` bytes of lines, of which its first line has `checkpoint`. `*room` is how many bytes of the file are
+ * allocated, and is raised. Returns 0, or an errno for which no_space() is true. */
 int reserve_extend(struct disk *disk, int fd, uint64_t size, uint64_t checkpoint, uint64_t *room);
 
-/* Renews the margin of the last file if that is due. Returns as reserve_extend() does. The log then needs a new file. */
+/* Allocates more space past the end of the log's last file, if less than reserve::margin is left. Returns 0, or an errno
+ * for which no_space() is true. After such an error the log needs a new file. */
 int reserve_renew(struct disk *disk);
 
-/* Overwrites a file with `data` and padding, and syncs it. Sets its `name` and `length`. Returns its descriptor, or -1 with
- * errno set. */
+/* Overwrites a reserve file with `data` and padding, and syncs it. If no reserve file is long enough, gives up the log's
+ * oldest files to get one. Stores the file's `name` and `length`. Returns its descriptor, or -1 with errno set. */
 int reserve_reuse(
 	struct disk *disk, const char *data, size_t len, const char **name, uint64_t *length);
 
@@ -57,8 +61,8 @@ int reserve_reuse(
  * Returns 0 or an errno. */
 int reserve_take_oldest(struct disk *disk, const char *name);
 
-/* Takes a file that has left the log's history in place of a reserve file, if the disk has no room for one. Returns false if the
- * reserve does not need it. */
+/* Turns a segment that has left the log's history into a reserve file, if the disk has no room to allocate that reserve
+ * file. Returns true if it has taken the segment, and false if the reserve does not need it. */
 bool reserve_adopt(struct disk *disk, const struct segment *segment);
 
 /* Counts history that is given up for lack of space, and warns the operator once a minute. */
@@ -67,7 +71,8 @@ void reserve_report(struct disk *disk, uint64_t dropped);
 /* Returns true if so little of the disk is free that the log should stop growing. */
 bool reserve_disk_is_low(const struct disk *disk);
 
-/* Returns true if the state may grow although the disk is full. */
+/* Returns true if the log's own files have room for a larger checkpoint, so that the engine's state may grow even on a
+ * full disk. */
 bool reserve_fits_more(const struct disk *disk);
 
 #endif

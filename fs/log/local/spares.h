@@ -1,10 +1,11 @@
-/* Files of the log that are deleted, and stay open because a reader has not finished them.
+/* Spares: files of the log that are deleted, but stay open because a reader has not finished them.
  *
- * Locks come first. Spares take at most twice disk::keep, or 8 MiB, and an eighth of the server's descriptors, and the oldest go first. All
- * go when the disk has less than disk::keep free. They do not outlive the server.
+ * Locks matter more than readers, so spares are limited. Their bytes are at most twice disk::keep, or 8 MiB if that is
+ * more. They use at most an eighth of the server's descriptors. The oldest spares are closed first, and all are closed
+ * when the disk has less than disk::keep free. They do not outlive the server.
  *
- * A disk takes milliseconds to free a file, in the last close or in the deletion of a closed file. So every file is open while it is
- * deleted, and a thread closes it. */
+ * A disk takes milliseconds to free a file, in the last close or in the deletion of a closed file. So every file is open
+ * while it is deleted, and a thread closes it. */
 #ifndef FS_SPARES_H
 #define FS_SPARES_H
 
