@@ -30,7 +30,7 @@ static struct {
 	bool listens;      /* the hold is in the epoll set */
 	uint32_t reported; /* the events of the hold that epoll has reported */
 	bool supervises;   /* guard has come to supervise_run() */
-	struct tenure tenure;
+	struct renewed_lease lease;
 	struct duty duty;          /* guard's */
 	struct watchdog *watchdog; /* guard's */
 	struct {
@@ -315,7 +315,7 @@ int sim_pthread_create(void *(*run)(void *), void *data)
 
 void *sim_mmap(void)
 {
-	return &kernel.tenure;
+	return &kernel.lease;
 }
 
 static void *renewer_main(void *unused)
@@ -371,10 +371,10 @@ pid_t sim_fork(void)
 __typeof__(watchdog_init) __wrap_watchdog_init, __real_watchdog_init;
 
 int __wrap_watchdog_init(struct watchdog *watchdog, const struct mount *mount, const char *names,
-	const struct hold *hold, struct tenure *tenure)
+	const struct hold *hold, struct renewed_lease *lease)
 {
 	kernel.watchdog = watchdog;
-	return __real_watchdog_init(watchdog, mount, names, hold, tenure);
+	return __real_watchdog_init(watchdog, mount, names, hold, lease);
 }
 
 /* Answers for /proc/self/fdinfo, which lists the files in the epoll set. */
@@ -408,7 +408,7 @@ static int duty_prepare(struct duty *duty)
 	task_sleep(plan->lag_ms / 2); /* the reply with the grant */
 	if (err)
 		return err;
-	duty->renewer.tenure->sole = sole;
+	duty->renewer.lease->sole = sole;
 	return renewer_begin(&duty->renewer);
 }
 

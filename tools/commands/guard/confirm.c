@@ -45,9 +45,9 @@ static void deadline_set(struct watchdog *watchdog)
 
 	if (ms == NEVER)
 		return;
-	watchdog->overdue = ms == watchdog->session.lost_ms ? FATE_SESSION
-		: watchdog->tenure                          ? FATE_GRACE
-							    : FATE_TTL;
+	watchdog->overdue = ms == watchdog->session.lost_ms ? STATE_SESSION_EXPIRED
+		: watchdog->lease                           ? STATE_GRACE_EXPIRED
+							    : STATE_TTL_EXPIRED;
 	watchdog->last_ms = least(watchdog->session.kill_ms, watchdog->ttl.kill_ms);
 	watchdog->deadline_ms = ms;
 	timerfd_settime(watchdog->timer, TFD_TIMER_ABSTIME, &when, NULL);
@@ -124,10 +124,10 @@ static int renew(struct watchdog *watchdog)
 }
 
 /* Takes the deadline from the renewer. Returns ESTALE once that process has closed the pipe. */
-static int tenure_check(struct watchdog *watchdog)
+static int renewer_check(struct watchdog *watchdog)
 {
-	watchdog->ttl_ms = watchdog->tenure->ttl_ms;
-	watchdog->ttl = tenure_deadlines(watchdog->tenure);
+	watchdog->ttl_ms = watchdog->lease->ttl_ms;
+	watchdog->ttl = lease_deadlines(watchdog->lease);
 	deadline_set(watchdog);
 	return watchdog->hung_up ? ESTALE : 0;
 }
@@ -136,8 +136,8 @@ int confirm_check(struct watchdog *watchdog, bool in_doubt)
 {
 	int err = 0;
 
-	if (watchdog->tenure)
-		return tenure_check(watchdog);
+	if (watchdog->lease)
+		return renewer_check(watchdog);
 	/* The status of a lock waits during a load. So without a descriptor only session_check() looks, since it notices a load. */
 	if (watchdog->cluster ? watchdog_has_descriptor(watchdog)
 			      : in_doubt || watchdog->orphan || renewal_is_due(watchdog))
@@ -156,41 +156,41 @@ int confirm_check(struct watchdog *watchdog, bool in_doubt)
 
 void confirm_weigh(struct watchdog *watchdog)
 {
-	const bool lease = watchdog->tenure != NULL;
+	const bool leased = watchdog->lease != NULL;
 	int64_t until_ms = 0;
 	cJSON *event;
 
 	if (boot_ms() >= watchdog->deadline_ms ||
-		(watchdog->cluster && !lease &&
+		(watchdog->cluster && !leased &&
 			(session_read(watchdog, &until_ms) || until_ms <= boot_ms())))
 		return;
-	event = history_last(&watchdog->mount, lease ? "force-break" : "stale-break", NULL, "token",
-		(int64_t)watchdog->hold.token);
-	if (!event && lease && watchdog->tenure->variable) /* its owner's unlock is like a break */
+	event = history_last(&watchdog->mount, leased ? "force-break" : "stale-break", NULL,
+		"token", (int64_t)watchdog->hold.token);
+	if (!event && leased && watchdog->lease->variable) /* its owner's unlock is like a break */
 		event = history_last(
 			&watchdog->mount, "release", NULL, "token", (int64_t)watchdog->hold.token);
-	watchdog->last_ms = (lease ? event != NULL : event == NULL) ? NEVER : 0;
+	watchdog->last_ms = (leased ? event != NULL : event == NULL) ? NEVER : 0;
 	cJSON_Delete(event);
 	eventfd_write(watchdog->news, 1);
 }
 
-int confirm_rest_ms(const struct watchdog *watchdog, int err)
+int confirm_wait_ms(const struct watchdog *watchdog, int err)
 {
 	const int64_t now_ms = boot_ms();
 	const int64_t renewal_ms =
 		is_suspended(watchdog) ? now_ms + IDLE_MS : watchdog->ttl.check_ms;
 	const int64_t due_ms = least(renewal_ms, watchdog->session.check_ms);
-	int64_t rest = due_ms == NEVER ? NEVER : due_ms - now_ms;
+	int64_t wait_ms = due_ms == NEVER ? NEVER : due_ms - now_ms;
 
-	if (watchdog->tenure)
-		rest = llabs(watchdog->ttl.lost_ms - now_ms) / 3;
+	if (watchdog->lease)
+		wait_ms = llabs(watchdog->ttl.lost_ms - now_ms) / 3;
 	if (watchdog->closed)
-		rest = least(rest, IDLE_MS);
+		wait_ms = least(wait_ms, IDLE_MS);
 	if (err)
-		rest = watchdog->orphan && !watchdog->hold.ttl_ms ? ORPHAN_MS : RETRY_MS;
-	else if (watchdog->orphan || (watchdog->tenure && watchdog->tenure->variable))
-		rest = least(rest, ORPHAN_MS);
-	return rest == NEVER ? -1 : rest > 0 ? (int)least(rest, INT_MAX) : 1;
+		wait_ms = watchdog->orphan && !watchdog->hold.ttl_ms ? ORPHAN_MS : RETRY_MS;
+	else if (watchdog->orphan || (watchdog->lease && watchdog->lease->variable))
+		wait_ms = least(wait_ms, ORPHAN_MS);
+	return wait_ms == NEVER ? -1 : wait_ms > 0 ? (int)least(wait_ms, INT_MAX) : 1;
 }
 
 /* Sets watchdog::cluster, and with it the first deadline if the daemon tells that. Returns 0 or an errno. */
@@ -221,11 +221,11 @@ static int mount_pin(struct mount *mount)
 
 int confirm_begin(struct watchdog *watchdog)
 {
-	const bool lease = watchdog->tenure != NULL;
+	const bool leased = watchdog->lease != NULL;
 	int err;
 
-	watchdog->awaited = !lease && ioctl(watchdog->hold.fd, AWAITS_IOCTL) == 0;
-	if (!lease && !watchdog->awaited &&
+	watchdog->awaited = !leased && ioctl(watchdog->hold.fd, AWAITS_IOCTL) == 0;
+	if (!leased && !watchdog->awaited &&
 		((err = kind_find(watchdog)) ||
 			(watchdog->cluster && (err = mount_pin(&watchdog->mount)))))
 		return err;

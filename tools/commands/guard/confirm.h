@@ -18,7 +18,7 @@ int confirm_begin(struct watchdog *watchdog);
 int confirm_check(struct watchdog *watchdog, bool in_doubt);
 
 /* Returns the time until the next check, after one that returned `err`. -1: none is needed. */
-int confirm_rest_ms(const struct watchdog *watchdog, int err);
+int confirm_wait_ms(const struct watchdog *watchdog, int err);
 
 /* Moves watchdog::last_ms after the daemon has revoked the hold before its deadline. A break by force leaves the job all its
  * time. A TTL that the job has shortened leaves it none, nor does any other end of a lease, such as a restore of etcd. */

@@ -63,7 +63,7 @@ struct report {
 		REPORT_ENDED,    /* the command has ended; `code` is guard's exit code */
 	} kind;
 	int code;
-	enum fate fate;             /* of REPORT_LOST */
+	enum hold_state state;      /* of REPORT_LOST */
 	int64_t ttl_ms;             /* of REPORT_LOST */
 	struct survivors survivors; /* that a signal missed; of REPORT_KEPT, that run */
 	uint32_t outcome;           /* of REPORT_ENDED, unless the warden stays: as reported */

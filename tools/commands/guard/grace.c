@@ -113,7 +113,7 @@ int grace_take(struct duty *duty, struct request *request, bool quiet, char slot
 	duty->granted_ms = boot_ms();
 	if (err)
 		return err;
-	renewer->tenure->sole = !request->shared && request->slots <= 1;
+	renewer->lease->sole = !request->shared && request->slots <= 1;
 	return renewer_begin(renewer);
 }
 
@@ -121,7 +121,7 @@ bool grace_refusal_say(const struct duty *duty, int err)
 {
 	const char *names = duty->request->names;
 
-	if (!duty->renewer.tenure) { /* the EAGAIN of fork(2) does not mean that the lock is held */
+	if (!duty->renewer.lease) { /* the EAGAIN of fork(2) does not mean that the lock is held */
 		say("cannot start %s: %s", duty->argv[0], strerror(err));
 		return true;
 	}

@@ -53,7 +53,7 @@ static bool descriptor_inherit(const struct guard *guard, const char *token)
 	snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
 	if (!guard->duty.reentered || !outer || strcmp(outer, token) != 0 ||
 		fcntl(fd, F_GETFD) != 0 || readlink(path, link, sizeof(link) - 1) < 0 ||
-		!strstr(link, guard->duty.renewer.tenure ? "pipe:" : "/locks/"))
+		!strstr(link, guard->duty.renewer.lease ? "pipe:" : "/locks/"))
 		return false;
 	if (guard->duty.close)
 		fcntl(fd, F_SETFD, FD_CLOEXEC);
@@ -123,12 +123,12 @@ static int guard_take(struct guard *guard)
 static void guard_give_reason(const struct guard *guard)
 {
 	const struct duty *duty = &guard->duty;
-	const bool lease = duty->renewer.tenure != NULL;
+	const bool leased = duty->renewer.lease != NULL;
 	const struct grant grant = {.mount = &guard->mount,
 		.names = guard->request.names,
-		.hold = lease ? NULL : &duty->hold,
+		.hold = leased ? NULL : &duty->hold,
 		.label = duty->renewer.label,
-		.ttl_ms = lease ? duty->renewer.ttl_ms : duty->hold.ttl_ms};
+		.ttl_ms = leased ? duty->renewer.ttl_ms : duty->hold.ttl_ms};
 
 	if (!duty->reentered)
 		reason_attach(&grant, guard->reason);
@@ -156,7 +156,7 @@ static void grant_undo(struct duty *duty)
 	if (duty->reentered || !duty->hold.token)
 		return;
 	hold_drop(&duty->hold);
-	if (duty->renewer.tenure)
+	if (duty->renewer.lease)
 		renewer_await(&duty->renewer);
 	name_first(name, sizeof(name), duty->request->names);
 	const int err =

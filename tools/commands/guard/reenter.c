@@ -135,7 +135,7 @@ static bool is_suitable(const cJSON *holder, const struct request *request)
 }
 
 /* Appends the lowest of a holder's slots at a name, as many as the request takes. */
-static void slots_lend(char slots[SLOTS_TEXT], const cJSON *holder, const char *name,
+static void slots_append(char slots[SLOTS_TEXT], const cJSON *holder, const char *name,
 	const struct request *request)
 {
 	uint32_t numbers[SLOTS_MOST];
@@ -189,7 +189,7 @@ static bool name_find(struct duty *duty, const char *name, char slots[SLOTS_TEXT
 			snprintf(duty->renewer.label, LABEL_ROOM, "%s", json_text(holder, "owner"));
 			duty->renewer.ttl_ms = json_int(holder, "ttl_ms", 0);
 		}
-		slots_lend(slots, holder, name, duty->request);
+		slots_append(slots, holder, name, duty->request);
 	}
 	const bool found = holder != NULL;
 

@@ -29,7 +29,7 @@ enum renewer_op { RENEWER_OP_BEGIN = 1, RENEWER_OP_DISMISS, RENEWER_OP_AWAIT };
 /* The state of the process. Times are milliseconds of CLOCK_BOOTTIME. */
 struct watch {
 	const struct renewer *renewer;
-	struct tenure *tenure;
+	struct renewed_lease *lease;
 	int pipe, channel;  /* -1: closed */
 	int64_t due_ms;     /* of the next look; NEVER before the grant */
 	int64_t begun_ms;   /* since when guard waits in renewer_begin(), or 0 */
@@ -58,7 +58,7 @@ static _Noreturn void release(const struct watch *watch)
 
 	while (!renewer->borrowed && boot_ms() - start_ms < renewer->ttl_ms) {
 		const int err = lease_cancel(
-			renewer->mount, renewer->name, renewer->label, watch->tenure->outcome);
+			renewer->mount, renewer->name, renewer->label, watch->lease->outcome);
 
 		if (err == 0 || err == ESTALE || !retry_nap(start_ms))
 			break;
@@ -67,18 +67,18 @@ static _Noreturn void release(const struct watch *watch)
 }
 
 /* Reports a loss. A lease that may still exist stays for its whole TTL, since the job has the last tenth to end. */
-static _Noreturn void lose(struct watch *watch, enum fate fate)
+static _Noreturn void lose(struct watch *watch, enum hold_state state)
 {
-	struct tenure *tenure = watch->tenure;
+	struct renewed_lease *lease = watch->lease;
 
-	tenure->fate = fate;
+	lease->state = state;
 	if (watch->begun_ms)
-		reply(watch, fate == FATE_REVOKED ? ESTALE : EIO);
-	if (fate == FATE_REVOKED || watch->renewer->borrowed)
+		reply(watch, state == STATE_REVOKED ? ESTALE : EIO);
+	if (state == STATE_REVOKED || watch->renewer->borrowed)
 		_exit(0);
 	close(watch->pipe);
 	reply(watch, 0); /* for renewer_await() */
-	while (boot_ms() < tenure->sent_ms + tenure->ttl_ms)
+	while (boot_ms() < lease->sent_ms + lease->ttl_ms)
 		if (!retry_nap(0))
 			_exit(0);
 	release(watch);
@@ -87,16 +87,15 @@ static _Noreturn void lose(struct watch *watch, enum fate fate)
 /* Returns true if the deadline has passed. Before the job starts there is none, and guard waits for one TTL. */
 static bool is_overdue(const struct watch *watch)
 {
-	return boot_ms() >= (watch->begun_ms ? watch->begun_ms + watch->tenure->ttl_ms
-					     : tenure_deadlines(watch->tenure).lost_ms);
+	return boot_ms() >= (watch->begun_ms ? watch->begun_ms + watch->lease->ttl_ms
+					     : lease_deadlines(watch->lease).lost_ms);
 }
 
 /* Returns as lease_look(). A sole holder still has its lease while the time of the grant is the same. */
 static int look(struct watch *watch)
 {
 	const struct renewer *renewer = watch->renewer;
-	const int64_t ms =
-		watch->tenure->sole ? lease_granted_ms(renewer->mount, renewer->name) : 0;
+	const int64_t ms = watch->lease->sole ? lease_granted_ms(renewer->mount, renewer->name) : 0;
 
 	if (ms && ms == watch->granted_ms)
 		return 0;
@@ -111,45 +110,44 @@ static int look(struct watch *watch)
 static void lease_tend(struct watch *watch)
 {
 	const struct renewer *renewer = watch->renewer;
-	struct tenure *tenure = watch->tenure;
+	struct renewed_lease *lease = watch->lease;
 	const int64_t sent_ms = boot_ms();
-	const bool renews = sent_ms >= tenure_deadlines(tenure).check_ms;
+	const bool renews = sent_ms >= lease_deadlines(lease).check_ms;
 	int err = 0;
 
 	if (renews)
-		err = lease_extend(renewer->mount, renewer->name, renewer->label, tenure->ttl_ms);
+		err = lease_extend(renewer->mount, renewer->name, renewer->label, lease->ttl_ms);
 	else if (!watch->begun_ms)
 		err = look(watch);
 	if (err == ESTALE || is_overdue(watch))
-		lose(watch, err == ESTALE ? FATE_REVOKED : FATE_GRACE);
+		lose(watch, err == ESTALE ? STATE_REVOKED : STATE_GRACE_EXPIRED);
 	if (renews && err == 0)
-		tenure->sent_ms = sent_ms;
-	if (watch->begun_ms && err == 0 &&
-		boot_ms() - tenure->sent_ms < margin_ms(tenure->ttl_ms)) {
+		lease->sent_ms = sent_ms;
+	if (watch->begun_ms && err == 0 && boot_ms() - lease->sent_ms < margin_ms(lease->ttl_ms)) {
 		watch->begun_ms = 0;
 		reply(watch, 0);
 	}
 	/* All renewers of a host look at the same moments, so the daemon wakes once for them. */
 	watch->due_ms = least((boot_ms() / LOOK_MS + 1) * LOOK_MS,
-		err ? boot_ms() + RETRY_MS : tenure_deadlines(tenure).check_ms);
+		err ? boot_ms() + RETRY_MS : lease_deadlines(lease).check_ms);
 }
 
 /* Does the same for --under-lease. */
 static void sublease_tend(struct watch *watch)
 {
-	struct tenure *tenure = watch->tenure;
+	struct renewed_lease *lease = watch->lease;
 
-	if (sublease_look(watch->renewer, tenure) == ESTALE)
-		lose(watch, FATE_REVOKED);
+	if (sublease_look(watch->renewer, lease) == ESTALE)
+		lose(watch, STATE_REVOKED);
 	const int64_t sent_ms = boot_ms();
 	const bool renewed =
-		sent_ms >= tenure_deadlines(tenure).check_ms && sublease_renew(watch->renewer) == 0;
+		sent_ms >= lease_deadlines(lease).check_ms && sublease_renew(watch->renewer) == 0;
 
 	if (is_overdue(watch))
-		lose(watch, FATE_GRACE);
+		lose(watch, STATE_GRACE_EXPIRED);
 	if (renewed)
-		tenure->sent_ms = sent_ms;
-	watch->due_ms = boot_ms() + least(SUBLEASE_LOOK_MS, margin_ms(tenure->ttl_ms));
+		lease->sent_ms = sent_ms;
+	watch->due_ms = boot_ms() + least(SUBLEASE_LOOK_MS, margin_ms(lease->ttl_ms));
 }
 
 /* Returns false if no process has the end for writing. The job may write "renew" to it, which is not needed. */
@@ -218,19 +216,19 @@ static pid_t fork_blocked(void)
 
 int renewer_start(struct renewer *renewer, int *fd)
 {
-	struct tenure *tenure = mmap(
-		NULL, sizeof(*tenure), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	struct renewed_lease *lease = mmap(
+		NULL, sizeof(*lease), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	int ends[2], channel[2];
 	struct stat st;
 
-	if (tenure == MAP_FAILED)
+	if (lease == MAP_FAILED)
 		return errno;
-	tenure->ttl_ms = renewer->ttl_ms;
-	tenure->sent_ms = boot_ms() - (renewer->borrowed ? renewer->ttl_ms : 0);
-	tenure->variable = renewer->token != 0;
-	if (tenure->variable)
-		tenure->sent_ms = renewer->sent_ms;
-	tenure->fate = FATE_RENEWER;
+	lease->ttl_ms = renewer->ttl_ms;
+	lease->sent_ms = boot_ms() - (renewer->borrowed ? renewer->ttl_ms : 0);
+	lease->variable = renewer->token != 0;
+	if (lease->variable)
+		lease->sent_ms = renewer->sent_ms;
+	lease->state = STATE_RENEWER_DIED;
 	if (pipe2(ends, O_CLOEXEC) < 0 || fstat(ends[1], &st) < 0 ||
 		socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, channel) < 0 ||
 		(renewer->pid = fork_blocked()) < 0)
@@ -238,9 +236,9 @@ int renewer_start(struct renewer *renewer, int *fd)
 	close(ends[renewer->pid == 0]);
 	close(channel[renewer->pid == 0]);
 	if (renewer->pid == 0)
-		watch_run(&(struct watch){renewer, tenure, ends[0], channel[0], NEVER, 0, 0});
+		watch_run(&(struct watch){renewer, lease, ends[0], channel[0], NEVER, 0, 0});
 	snprintf(renewer->link, sizeof(renewer->link), "pipe:[%ju]", (uintmax_t)st.st_ino);
-	renewer->tenure = tenure;
+	renewer->lease = lease;
 	renewer->channel = channel[1];
 	*fd = ends[1];
 	return 0;

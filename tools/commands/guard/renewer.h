@@ -22,13 +22,13 @@
 #include "watchdog.h"
 
 /* What the renewer publishes, in shared memory. Only `sole` and `outcome` go the other way. */
-struct tenure {
-	bool variable;            /* the owner of the lease may change the TTL at any time */
-	_Atomic bool sole;        /* the lock admits no second holder; set before renewer_begin() */
-	_Atomic int64_t ttl_ms;   /* of the lease; it is written after sent_ms */
-	_Atomic int64_t sent_ms;  /* CLOCK_BOOTTIME before the last request that was confirmed */
-	_Atomic enum fate fate;   /* why the pipe has no reader, once that is so */
-	_Atomic uint32_t outcome; /* of the job, for the release; see core/base/outcome.h */
+struct renewed_lease {
+	bool variable;           /* the owner of the lease may change the TTL at any time */
+	_Atomic bool sole;       /* the lock admits no second holder; set before renewer_begin() */
+	_Atomic int64_t ttl_ms;  /* of the lease; it is written after sent_ms */
+	_Atomic int64_t sent_ms; /* CLOCK_BOOTTIME before the last request that was confirmed */
+	_Atomic enum hold_state state; /* why the pipe has no reader, once that is so */
+	_Atomic uint32_t outcome;      /* of the job, for the release; see core/base/outcome.h */
 };
 
 struct renewer {
@@ -41,18 +41,18 @@ struct renewer {
 	int64_t sent_ms; /* with `token`: when guard sent its own renewal */
 
 	/* renewer_start() sets the rest. */
-	struct tenure *tenure; /* NULL: there is no renewer */
+	struct renewed_lease *lease; /* NULL: there is no renewer */
 	pid_t pid;
 	int channel;
 	char link[32]; /* the pipe, as /proc/PID/fd shows it */
 };
 
 /* Returns the deadlines of the lease. */
-static inline struct deadlines tenure_deadlines(const struct tenure *tenure)
+static inline struct deadlines lease_deadlines(const struct renewed_lease *lease)
 {
-	const int64_t ttl_ms = tenure->ttl_ms;
+	const int64_t ttl_ms = lease->ttl_ms;
 
-	return (tenure->variable ? ttl_deadlines : grace_deadlines)(tenure->sent_ms, ttl_ms);
+	return (lease->variable ? ttl_deadlines : grace_deadlines)(lease->sent_ms, ttl_ms);
 }
 
 /* Sleeps between two attempts that began at `start_ms`. Returns false if a blocked SIGTERM is pending, as from a service

@@ -51,7 +51,7 @@ static void revocation_add(char out[REPORT_TEXT], const struct duty *duty, int64
 		duration_add(out, EXPIRED, ttl_ms);
 	else if (duty->renewer.token)
 		text_append(out, REPORT_TEXT, "its lease was unlocked");
-	else if (duty->renewer.tenure)
+	else if (duty->renewer.lease)
 		text_append(out, REPORT_TEXT, "its lease was released, or etcd was restored");
 	else
 		text_append(out, REPORT_TEXT,
@@ -65,18 +65,18 @@ static void revocation_add(char out[REPORT_TEXT], const struct duty *duty, int64
 static void cause_add(
 	char out[REPORT_TEXT], const struct duty *duty, const struct report *report, bool inquire)
 {
-	const enum fate fate = report->fate;
+	const enum hold_state state = report->state;
 
-	if (fate == FATE_TTL || (fate == FATE_GRACE && duty->renewer.token))
+	if (state == STATE_TTL_EXPIRED || (state == STATE_GRACE_EXPIRED && duty->renewer.token))
 		duration_add(out, EXPIRED, report->ttl_ms);
-	else if (fate == FATE_GRACE)
+	else if (state == STATE_GRACE_EXPIRED)
 		duration_add(out, "an outage has outlasted the --grace of",
 			grace_of_ttl(report->ttl_ms));
-	else if (fate == FATE_RENEWER)
+	else if (state == STATE_RENEWER_DIED)
 		text_append(out, REPORT_TEXT, "the process that renewed its lease has died");
-	else if (fate == FATE_DAEMON)
+	else if (state == STATE_DAEMON_ENDED)
 		text_append(out, REPORT_TEXT, "the daemon has ended");
-	else if (fate == FATE_SESSION)
+	else if (state == STATE_SESSION_EXPIRED)
 		text_append(out, REPORT_TEXT, "this host's session was not confirmed in time");
 	else if (duty->reentered && !duty->renewer.token)
 		text_append(out, REPORT_TEXT, "the ancestor's hold has ended");

@@ -14,7 +14,7 @@
 #include "reenter.h"
 
 /* Returns as sublease_look(), but trusts this host's view. */
-static int term_read(const struct renewer *renewer, struct tenure *tenure)
+static int term_read(const struct renewer *renewer, struct renewed_lease *lease)
 {
 	const int64_t asked_ms = boot_ms();
 	cJSON *status = mount_status(renewer->mount, renewer->name);
@@ -27,22 +27,22 @@ static int term_read(const struct renewer *renewer, struct tenure *tenure)
 			break;
 	const int64_t ttl_ms = json_int(holder, "ttl_ms", 0);
 
-	if (ttl_ms && ttl_ms != tenure->ttl_ms) {
-		tenure->sent_ms = asked_ms + json_int(holder, "remaining_ms", 0) - ttl_ms;
-		tenure->ttl_ms = ttl_ms;
+	if (ttl_ms && ttl_ms != lease->ttl_ms) {
+		lease->sent_ms = asked_ms + json_int(holder, "remaining_ms", 0) - ttl_ms;
+		lease->ttl_ms = ttl_ms;
 	}
 	cJSON_Delete(status);
 	return ttl_ms ? 0 : ESTALE;
 }
 
 /* A host that has just started may not have come to the grant yet. */
-int sublease_look(const struct renewer *renewer, struct tenure *tenure)
+int sublease_look(const struct renewer *renewer, struct renewed_lease *lease)
 {
-	const int err = term_read(renewer, tenure);
+	const int err = term_read(renewer, lease);
 
 	if (err != ESTALE)
 		return err;
-	return cluster_catch_up(renewer->mount, renewer->name) ? EIO : term_read(renewer, tenure);
+	return cluster_catch_up(renewer->mount, renewer->name) ? EIO : term_read(renewer, lease);
 }
 
 int sublease_renew(const struct renewer *renewer)
@@ -77,7 +77,7 @@ int sublease_take(struct duty *duty, char slots[SLOTS_TEXT])
 	renewer->sent_ms = boot_ms();
 	name_first(renewer->name, sizeof(renewer->name), names);
 	err = sublease_renew(renewer);
-	if (err && sublease_look(renewer, &(struct tenure){0}) == ESTALE)
+	if (err && sublease_look(renewer, &(struct renewed_lease){0}) == ESTALE)
 		return 0;
 	if (err == 0 && boot_ms() - renewer->sent_ms > renewer->ttl_ms / 2)
 		err = ETIMEDOUT;

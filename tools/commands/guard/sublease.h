@@ -15,7 +15,7 @@
 int sublease_take(struct duty *duty, char slots[SLOTS_TEXT]);
 
 /* Looks at the lease, and publishes a new TTL. Returns 0, ESTALE if the lease has certainly ended, or another errno. */
-int sublease_look(const struct renewer *renewer, struct tenure *tenure);
+int sublease_look(const struct renewer *renewer, struct renewed_lease *lease);
 
 /* Renews the lease by its last TTL. Returns 0 or an errno. Only sublease_look() tells whether the lease has ended. */
 int sublease_renew(const struct renewer *renewer);

@@ -106,7 +106,7 @@ static void report_handle(struct supervisor *supervisor, const struct report *re
 		say("%s", text);
 	}
 	if (report->kind == REPORT_TROUBLE ||
-		(report->kind == REPORT_LOST && report->fate == FATE_GRACE))
+		(report->kind == REPORT_LOST && report->state == STATE_GRACE_EXPIRED))
 		mount_blindness_say(supervisor->duty->mount);
 }
 
@@ -201,8 +201,8 @@ static int job_take_over(struct supervisor *supervisor)
 		usleep(AGAIN_MS * 1000);
 		job_kill(job, false);
 	}
-	if (!duty->reentered && duty->renewer.tenure)
-		duty->renewer.tenure->outcome = OUTCOME_SIGNAL + SIGKILL;
+	if (!duty->reentered && duty->renewer.lease)
+		duty->renewer.lease->outcome = OUTCOME_SIGNAL + SIGKILL;
 	else if (!duty->reentered)
 		free(timed_call(kill_report, duty));
 	return 128 + SIGKILL;
@@ -265,7 +265,7 @@ static bool outcome_is_pending(const struct supervisor *supervisor)
 {
 	const struct renewer *renewer = &supervisor->duty->renewer;
 
-	if (renewer->tenure)
+	if (renewer->lease)
 		return waitpid(renewer->pid, NULL, WNOHANG) == 0;
 	return children_reap() && job_children(&supervisor->job) > 0;
 }
@@ -296,7 +296,7 @@ static void release_await(struct supervisor *supervisor, bool parted)
 	bool seen = parted;
 
 	hold_drop(&duty->hold);
-	if (parted && duty->renewer.tenure)
+	if (parted && duty->renewer.lease)
 		seen = renewer_await(&duty->renewer) ||
 			outage_outlast(supervisor, CONTAINER_MAY_END);
 	else if (parted)
@@ -311,7 +311,7 @@ static void release_await(struct supervisor *supervisor, bool parted)
 static void release_confirm(
 	struct supervisor *supervisor, struct watchdog *watchdog, uint32_t outcome)
 {
-	watchdog->outcome = watchdog->told = outcome;
+	watchdog->outcome = watchdog->sent = outcome;
 	supervisor->duty->hold.fd = -1; /* the watchdog has the same one */
 	courier_close(watchdog);
 	if (watchdog->undelivered && !outcome_is_pending(supervisor) && fork() == 0)
@@ -322,7 +322,7 @@ static void release_confirm(
 void duty_finish(struct duty *duty)
 {
 	hold_drop(&duty->hold);
-	if (!duty->replicated && !duty->renewer.tenure)
+	if (!duty->replicated && !duty->renewer.lease)
 		mount_settle(duty->mount); /* a release, and not the death of a holder */
 }
 
@@ -338,7 +338,7 @@ int supervise_run(struct duty *duty)
 
 	launch_note(&launch);
 	if ((err = watchdog_init(&watchdog, duty->mount, duty->request->names, &duty->hold,
-		     duty->renewer.tenure)))
+		     duty->renewer.lease)))
 		return refusal_say(duty->mount, DEED_READ, duty->request->names, err, 0);
 	supervisor.duty = duty;
 	duty->init = getpid() == 1;

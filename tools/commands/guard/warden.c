@@ -16,8 +16,8 @@
 #define EARLY_MS (TIMED_CALL_MS / 2) /* how long it waits for the early outcome to be logged */
 
 /* The warden polls for processes that still need its descriptor. The interval doubles between these two. */
-#define FIRST_PAUSE_MS 5
-#define LAST_PAUSE_MS 250
+#define FIRST_INTERVAL_MS 5
+#define LAST_INTERVAL_MS 250
 
 #define EMIT(fx, ...) emit(fx, &(struct warden_effect){.kind = __VA_ARGS__})
 #define TELL(fx, ...) EMIT(fx, DO_TELL, .report = {.kind = __VA_ARGS__})
@@ -62,7 +62,7 @@ struct warden warden_make(const struct duty *duty)
 		.guard = GUARD_WAITS,
 		.kill_ms = NEVER,
 		.stop_ms = NEVER,
-		.lend_ms = NEVER,
+		.search_ms = NEVER,
 		.leave_ms = NEVER,
 		.early_ms = NEVER,
 		.catch_up_ms = NEVER};
@@ -151,7 +151,7 @@ static void success_revoke(struct warden *warden)
 	warden->outcome = OUTCOME_NONE;
 }
 
-static void hold_lose(struct warden *warden, enum fate fate, struct warden_effects *fx)
+static void hold_lose(struct warden *warden, enum hold_state state, struct warden_effects *fx)
 {
 	bystanders_spare(warden, fx);
 	if (warden->command >= COMMAND_IN_DOUBT && warden->duty->on_lost != LOST_WARN)
@@ -161,7 +161,7 @@ static void hold_lose(struct warden *warden, enum fate fate, struct warden_effec
 	else if (warden->duty->on_lost == LOST_TERM)
 		job_terminate(warden, warden->duty->kill_after_ms, fx);
 	phase_set(&warden->hold, HOLD_LOST);
-	TELL(fx, REPORT_LOST, .fate = fate, .ttl_ms = warden->verdict.ttl_ms);
+	TELL(fx, REPORT_LOST, .state = state, .ttl_ms = warden->verdict.ttl_ms);
 }
 
 /* ---- the outcome, and guard's return ---- */
@@ -201,15 +201,15 @@ static bool outcome_may_change(const struct warden *warden)
 	if (overtime_ms(warden) != NEVER)
 		return true;
 	return warden->verdict.deadline_ms != NEVER && duty->on_lost != LOST_WARN &&
-		!duty->renewer.tenure;
+		!duty->renewer.lease;
 }
 
 /* Returns true if the rest of the job is known to keep the lock, by its own descriptor or by the warden's. */
-static bool rest_keeps_lock(const struct warden *warden)
+static bool leftovers_keep_lock(const struct warden *warden)
 {
-	if (warden->verdict.fate != FATE_HELD)
+	if (warden->verdict.state != STATE_HELD)
 		return false;
-	return warden->verdict.closed || warden->lend_ms != NEVER ||
+	return warden->verdict.closed || warden->search_ms != NEVER ||
 		warden->now_ms >= warden->early_ms;
 }
 
@@ -222,7 +222,7 @@ static void early_tend(struct warden *warden, bool trying, struct warden_effects
 	if (answered || warden->duty->reentered || warden->last || warden->hold == HOLD_LOST) {
 		phase_set(&warden->early, EARLY_OVER);
 		warden->early_ms = NEVER;
-	} else if (warden->early == EARLY_UNSENT && rest_keeps_lock(warden)) {
+	} else if (warden->early == EARLY_UNSENT && leftovers_keep_lock(warden)) {
 		EMIT(fx, DO_EARLY, .outcome = outcome_of(warden));
 		phase_set(&warden->early, EARLY_AWAITED);
 		warden->early_ms = warden->now_ms + EARLY_MS;
@@ -233,17 +233,17 @@ static void early_tend(struct warden *warden, bool trying, struct warden_effects
 
 /* Searches for a reason to keep the warden's descriptor: a nested guard --reenter or, while the outcome may change, any process
  * that has the lock open. A background helper often closes the lock as it starts, so the first intervals are short. */
-static void descriptor_offer(struct warden *warden, struct warden_effects *fx)
+static void descriptor_search(struct warden *warden, struct warden_effects *fx)
 {
-	warden->pause_ms =
-		warden->pause_ms ? least(2 * warden->pause_ms, LAST_PAUSE_MS) : FIRST_PAUSE_MS;
-	warden->lend_ms = warden->now_ms + warden->pause_ms;
+	warden->interval_ms = warden->interval_ms ? least(2 * warden->interval_ms, LAST_INTERVAL_MS)
+						  : FIRST_INTERVAL_MS;
+	warden->search_ms = warden->now_ms + warden->interval_ms;
 	EMIT(fx, DO_SEARCH, .lock = outcome_may_change(warden));
 }
 
 static void descriptor_close(struct warden *warden, struct warden_effects *fx)
 {
-	warden->lend_ms = NEVER;
+	warden->search_ms = NEVER;
 	outcome_report(warden, fx);
 	EMIT(fx, DO_LET_GO);
 }
@@ -255,31 +255,31 @@ static void guard_leave(struct warden *warden, bool last, struct warden_effects 
 	if ((warden->cut_short || last) && warden->hold != HOLD_LOST)
 		warden->leave_ms = warden->now_ms + (warden->cut_short ? LEAVE_MS : 0);
 	else if (!warden->cut_short)
-		descriptor_offer(warden, fx);
+		descriptor_search(warden, fx);
 }
 
-/* Parts from guard. If guard has not meant to exit, it was killed, and its job must not outlive it. */
-static void guard_part(struct warden *warden, struct warden_effects *fx)
+/* Detaches from guard. If guard has not meant to exit, it was killed, and its job must not outlive it. */
+static void guard_detach(struct warden *warden, struct warden_effects *fx)
 {
 	if (warden->guard != GUARD_LEAVES)
 		job_finish(warden, fx);
-	EMIT(fx, DO_PART);
+	EMIT(fx, DO_DETACH);
 	EMIT(fx, DO_WARN, .report.kind = REPORT_KILLED);
 	phase_set(&warden->guard, GUARD_GONE);
 	warden->leave_ms = NEVER;
 }
 
 /* Returns true if the warden has no process left to wait for or to kill. */
-static bool job_is_over(const struct warden *warden, const struct warden_event *rest)
+static bool job_is_over(const struct warden *warden, const struct warden_event *event)
 {
-	if (rest->childless || warden->hold != HOLD_LOST)
-		return rest->childless || (rest->releasing && rest->ended);
+	if (event->childless || warden->hold != HOLD_LOST)
+		return event->childless || (event->releasing && event->ended);
 	if (warden->job == JOB_IMMUNE)
-		return rest->running <= warden->immune;
+		return event->running <= warden->immune;
 	/* --max-time also ends what has survived the SIGTERM of a lost hold. */
 	const bool due = warden->duty->on_lost == LOST_TERM && overtime_ms(warden) != NEVER;
 
-	return (warden->kill_ms == NEVER && !due) || rest->ended;
+	return (warden->kill_ms == NEVER && !due) || event->ended;
 }
 
 /* Lets guard return, once the command has ended. A job that has to end must do so first, and has not succeeded. */
@@ -302,22 +302,22 @@ static void guard_dismiss(struct warden *warden, bool over, struct warden_effect
 	} else if (warden->guard == GUARD_LEAVES && warden->early != EARLY_AWAITED) {
 		if (kept && !warden->last)
 			TELL(fx, REPORT_KEPT);
-		if (kept || lost || warden->verdict.closed || warden->lend_ms != NEVER)
-			guard_part(warden, fx);
+		if (kept || lost || warden->verdict.closed || warden->search_ms != NEVER)
+			guard_detach(warden, fx);
 	}
 }
 
 /* Acts on the state of the job after its command has ended. While --max-time may still turn a success into a failure, it does not
  * report that success as the hold's outcome. An outage could keep the correction from reaching the daemon. */
-static void rest_judge(
-	struct warden *warden, const struct warden_event *rest, struct warden_effects *fx)
+static void leftovers_judge(
+	struct warden *warden, const struct warden_event *event, struct warden_effects *fx)
 {
-	const bool over = job_is_over(warden, rest);
+	const bool over = job_is_over(warden, event);
 
 	if (over || overtime_ms(warden) == NEVER || warden->code != CODE_OK)
 		outcome_report(warden, fx);
 	if (!over)
-		early_tend(warden, rest->trying, fx);
+		early_tend(warden, event->trying, fx);
 	guard_dismiss(warden, over, fx);
 }
 
@@ -383,7 +383,7 @@ static bool hold_judge(struct warden *warden, struct warden_effects *fx)
 {
 	const struct verdict *verdict = &warden->verdict;
 	const int64_t late_ms =
-		verdict->fate == FATE_HELD ? warden->now_ms - verdict->deadline_ms : -1;
+		verdict->state == STATE_HELD ? warden->now_ms - verdict->deadline_ms : -1;
 
 	if ((late_ms > PAUSED_MS || verdict->renewed) && warden->catch_up_ms == NEVER)
 		warden->catch_up_ms = warden->now_ms + PAUSED_MS;
@@ -392,15 +392,15 @@ static bool hold_judge(struct warden *warden, struct warden_effects *fx)
 		return false;
 	}
 	warden->catch_up_ms = NEVER;
-	if (verdict->fate == FATE_RELEASED) {
+	if (verdict->state == STATE_RELEASED) {
 		EMIT(fx, DO_EXIT);
-	} else if (verdict->fate != FATE_HELD || late_ms >= 0) {
-		hold_lose(warden, late_ms >= 0 ? verdict->overdue : verdict->fate, fx);
+	} else if (verdict->state != STATE_HELD || late_ms >= 0) {
+		hold_lose(warden, late_ms >= 0 ? verdict->overdue : verdict->state, fx);
 	} else if (verdict->trouble && warden->hold == HOLD_KEPT) {
 		phase_set(&warden->hold, HOLD_TROUBLED);
 		TELL(fx, REPORT_TROUBLE, .code = verdict->trouble);
 	}
-	return verdict->fate != FATE_RELEASED;
+	return verdict->state != STATE_RELEASED;
 }
 
 static void timers_run(struct warden *warden, struct warden_effects *fx)
@@ -414,8 +414,8 @@ static void timers_run(struct warden *warden, struct warden_effects *fx)
 		warden->stop_ms = NEVER;
 		TELL(fx, REPORT_STOPPED);
 	}
-	if (now_ms >= warden->lend_ms)
-		descriptor_offer(warden, fx);
+	if (now_ms >= warden->search_ms)
+		descriptor_search(warden, fx);
 	/* The container's end would kill the rest of the job, but also each renewer. */
 	if (warden->last && warden->job == JOB_LIVES && now_ms >= warden->leave_ms) {
 		outcome_report(warden, fx);
@@ -445,7 +445,7 @@ int64_t warden_deadline(const struct warden *warden)
 	const int64_t leave_ms = warden->early == EARLY_AWAITED ? NEVER : warden->leave_ms;
 
 	return least(least(least(kill_due_ms(warden), overtime_ms(warden)), warden->stop_ms),
-		least(least(leave_ms, warden->lend_ms), warden->early_ms));
+		least(least(leave_ms, warden->search_ms), warden->early_ms));
 }
 
 void warden_step(struct warden *warden, const struct warden_event *event, int64_t now_ms,
@@ -461,14 +461,14 @@ void warden_step(struct warden *warden, const struct warden_event *event, int64_
 	case ON_REACH: signal_pass(warden, event, fx); break;
 	case ON_COMMAND: command_note(warden, event->status); break;
 	case ON_LEAVING: guard_leave(warden, event->last, fx); break;
-	case ON_HANGUP: guard_part(warden, fx); break;
+	case ON_HANGUP: guard_detach(warden, fx); break;
 	case ON_TIME:
 		if (!event->childless && (warden->hold == HOLD_LOST || hold_judge(warden, fx)))
 			timers_run(warden, fx);
 		break;
-	case ON_REST:
+	case ON_LEFTOVERS:
 		if (event->childless || warden->catch_up_ms == NEVER)
-			rest_judge(warden, event, fx);
+			leftovers_judge(warden, event, fx);
 		break;
 	case ON_KILLED: survivors_note(warden, &event->survivors); break;
 	case ON_SEARCHED:

@@ -56,9 +56,9 @@ struct warden {
 	uint32_t outcome;       /* that is on its way, or OUTCOME_NONE */
 	int64_t kill_ms;        /* when to send the next SIGKILL */
 	int64_t stop_ms;        /* when to follow SIGTSTP with SIGSTOP */
-	int64_t lend_ms;  /* when to search again whether the job needs the warden's descriptor */
-	int64_t pause_ms; /* between that search and the one before it */
-	int64_t leave_ms; /* when guard stops waiting for the rest of the job */
+	int64_t search_ms; /* when to search again whether the job needs the warden's descriptor */
+	int64_t interval_ms; /* between that search and the one before it */
+	int64_t leave_ms;    /* when guard stops waiting for the rest of the job */
 	int64_t early_ms; /* when to send the early outcome, and then when to stop waiting for it */
 	int64_t catch_up_ms; /* until when the watchdog may confirm the hold after a pause */
 };
@@ -71,7 +71,7 @@ struct warden_event {
 		ON_LEAVING, /* last: guard is about to exit */
 		ON_HANGUP,  /* guard has closed the channel */
 		ON_TIME,    /* childless: once in each turn */
-		ON_REST, /* childless, ended, releasing, running, trying: after it, without a command */
+		ON_LEFTOVERS, /* childless, ended, releasing, running, trying: after it, without a command */
 		ON_KILLED,   /* survivors: of DO_KILL */
 		ON_SEARCHED, /* found: by DO_SEARCH */
 	} kind;
@@ -100,7 +100,7 @@ struct warden_effect {
 		DO_EARLY,     /* outcome: early_start() */
 		DO_LET_GO,    /* close the hold's descriptor */
 		DO_REVIVE,    /* continue guard */
-		DO_PART,      /* close the channel, and all that guard's caller passed on */
+		DO_DETACH,    /* close the channel, and all that guard's caller passed on */
 		DO_EXIT,      /* once the outcome is reported; it is the last effect */
 	} kind;
 	int sig;

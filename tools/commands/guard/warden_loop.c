@@ -106,7 +106,7 @@ static _Noreturn void loop_exit(struct loop *loop)
 		courier_run(loop->watchdog, loop->duty->grace_ms);
 	}
 	/* Guard asks the renewer as soon as the channel closes, so the pipe must close first. */
-	if (loop->duty->renewer.tenure && !watchdog->closed)
+	if (loop->duty->renewer.lease && !watchdog->closed)
 		close(loop->duty->hold.fd);
 	_exit(0);
 }
@@ -137,7 +137,7 @@ static void effect_do(
 		if (loop->watchdog->guard == getppid())
 			kill(getppid(), SIGCONT);
 		break;
-	case DO_PART: channel_close(loop); break;
+	case DO_DETACH: channel_close(loop); break;
 	case DO_EXIT: loop_exit(loop);
 	}
 }
@@ -253,7 +253,7 @@ static void loop_turn(struct loop *loop)
 		eventfd_read(loop->watchdog->news, &count);
 	STEP(loop, ON_TIME, .childless = loop->childless);
 	if (loop->warden.command == COMMAND_ENDED)
-		STEP(loop, ON_REST, .childless = loop->childless,
+		STEP(loop, ON_LEFTOVERS, .childless = loop->childless,
 			.ended = job_has_ended(&loop->job), .releasing = loop->job.release_ms != 0,
 			.trying = loop->early.trying,
 			.running = loop->warden.job == JOB_IMMUNE ? job_running(&loop->job, 0).count
@@ -293,7 +293,7 @@ _Noreturn void warden_run(const struct duty *duty, struct watchdog *watchdog,
 		.watchdog = watchdog,
 		.early = {.duty = duty, .watchdog = watchdog},
 		.channel = channel,
-		.spec = duty->renewer.tenure ? duty->renewer.link : spec,
+		.spec = duty->renewer.lease ? duty->renewer.link : spec,
 		.groups = {[REACH_NONE] = JOB_NO_GROUP,
 			[REACH_GROUP] = getpgrp(),
 			[REACH_ALL] = JOB_ALL},

@@ -45,17 +45,17 @@ static bool is_open(const struct watchdog *watchdog)
 static void judge(struct watchdog *watchdog, int err)
 {
 	if (!is_open(watchdog))
-		watchdog->fate = FATE_RELEASED;
+		watchdog->state = STATE_RELEASED;
 	else if (err == ESTALE)
-		watchdog->fate = watchdog->tenure ? watchdog->tenure->fate : FATE_REVOKED;
+		watchdog->state = watchdog->lease ? watchdog->lease->state : STATE_REVOKED;
 	else if (is_dead(err) && watchdog->cluster)
-		watchdog->fate = FATE_DAEMON;
+		watchdog->state = STATE_DAEMON_ENDED;
 	else if (err && !watchdog->cluster && !watchdog->trouble)
 		watchdog->trouble = err;
 	else
 		return;
 	eventfd_write(watchdog->news, 1);
-	if (watchdog->fate == FATE_REVOKED)
+	if (watchdog->state == STATE_REVOKED)
 		confirm_weigh(watchdog);
 }
 
@@ -74,7 +74,7 @@ static void descriptor_close(struct watchdog *watchdog)
 {
 	hold_drop(&watchdog->hold);
 	if (!is_open(watchdog))
-		watchdog->fate = FATE_RELEASED;
+		watchdog->state = STATE_RELEASED;
 	watchdog->closed = true;
 	eventfd_write(watchdog->news, 1);
 }
@@ -92,15 +92,15 @@ static bool outcome_deliver(struct watchdog *watchdog, uint32_t outcome)
 void watchdog_deliver(struct watchdog *watchdog)
 {
 	const uint32_t outcome = watchdog->outcome;
-	const bool due = outcome != watchdog->told && watchdog_has_descriptor(watchdog);
+	const bool due = outcome != watchdog->sent && watchdog_has_descriptor(watchdog);
 	const int err = due ? hold_report(&watchdog->hold, outcome) : 0;
 
 	if (!watchdog->cluster && (is_dead(err) || err == ESHUTDOWN))
 		watchdog->orphan = true;
 	if (watchdog->orphan && outcome != OUTCOME_NONE)
 		watchdog->undelivered = !outcome_deliver(watchdog, outcome);
-	if (outcome != watchdog->told) {
-		watchdog->told = outcome;
+	if (outcome != watchdog->sent) {
+		watchdog->sent = outcome;
 		eventfd_write(watchdog->news, 1);
 	}
 }
@@ -116,10 +116,10 @@ static int step(struct watchdog *watchdog, uint32_t events, bool in_doubt)
 	watchdog->busy_ms = boot_ms();
 	watchdog_deliver(watchdog);
 	err = listen_begin(watchdog);
-	watchdog->hung_up |= (events & (watchdog->tenure ? EPOLLERR : EPOLLHUP)) != 0;
+	watchdog->hung_up |= (events & (watchdog->lease ? EPOLLERR : EPOLLHUP)) != 0;
 	if (err == 0 && letting_go && !watchdog->closed)
 		descriptor_close(watchdog);
-	if (err == 0 && watchdog->fate == FATE_HELD)
+	if (err == 0 && watchdog->state == STATE_HELD)
 		err = confirm_check(watchdog, in_doubt || events);
 	if (!watchdog->cluster && (is_dead(err) || (watchdog->closed && events)))
 		watchdog->orphan = true;
@@ -133,8 +133,8 @@ static void *watchdog_run(void *data)
 	struct watchdog *watchdog = data;
 	struct epoll_event event;
 
-	for (int err = step(watchdog, 0, false); watchdog->fate == FATE_HELD;) {
-		if (epoll_wait(watchdog->epoll, &event, 1, confirm_rest_ms(watchdog, err)) < 1)
+	for (int err = step(watchdog, 0, false); watchdog->state == STATE_HELD;) {
+		if (epoll_wait(watchdog->epoll, &event, 1, confirm_wait_ms(watchdog, err)) < 1)
 			event.events = 0;
 		err = step(watchdog, event.events & (EPOLLERR | EPOLLHUP), err != 0);
 	}
@@ -142,7 +142,7 @@ static void *watchdog_run(void *data)
 }
 
 int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const char *names,
-	const struct hold *hold, struct tenure *tenure)
+	const struct hold *hold, struct renewed_lease *lease)
 {
 	struct epoll_event wake = {.events = EPOLLIN | EPOLLET};
 
@@ -150,8 +150,8 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 		.deadline_ms = NEVER,
 		.mount = *mount,
 		.hold = *hold,
-		.tenure = tenure,
-		.cluster = tenure != NULL,
+		.lease = lease,
+		.cluster = lease != NULL,
 		.borrowed = hold->fd < 0,
 		.listens = hold->fd < 0,
 		.orphan = hold->fd < 0,
@@ -183,22 +183,21 @@ struct verdict watchdog_verdict(const struct watchdog *watchdog)
 {
 	const int64_t busy_ms = watchdog->busy_ms;
 
-	return (struct verdict){.fate = watchdog->fate,
+	return (struct verdict){.state = watchdog->state,
 		.overdue = watchdog->overdue,
 		.deadline_ms = watchdog->deadline_ms,
 		.last_ms = watchdog->last_ms,
 		.ttl_ms = watchdog->ttl_ms,
 		.trouble = watchdog->trouble,
 		.closed = watchdog->closed,
-		.renewed =
-			watchdog->tenure && boot_ms() < tenure_deadlines(watchdog->tenure).lost_ms,
+		.renewed = watchdog->lease && boot_ms() < lease_deadlines(watchdog->lease).lost_ms,
 		.stuck = busy_ms && boot_ms() - busy_ms > PAUSED_MS};
 }
 
 void watchdog_report(struct watchdog *watchdog, uint32_t outcome)
 {
-	if (watchdog->tenure) {
-		watchdog->tenure->outcome = outcome;
+	if (watchdog->lease) {
+		watchdog->lease->outcome = outcome;
 		return;
 	}
 	watchdog->outcome = outcome;
@@ -207,7 +206,7 @@ void watchdog_report(struct watchdog *watchdog, uint32_t outcome)
 
 bool watchdog_is_reporting(const struct watchdog *watchdog)
 {
-	return watchdog->outcome != watchdog->told && watchdog->fate == FATE_HELD;
+	return watchdog->outcome != watchdog->sent && watchdog->state == STATE_HELD;
 }
 
 void watchdog_let_go(struct watchdog *watchdog)

@@ -18,30 +18,30 @@
 #include "client/mount.h"
 #include "margin.h"
 
-struct tenure;
+struct renewed_lease;
 
-/* What has become of a hold. All from FATE_REVOKED on are losses. */
-enum fate {
-	FATE_HELD,
-	FATE_RELEASED, /* its last descriptor was closed, after watchdog_let_go() */
-	FATE_REVOKED,  /* the daemon says that it is lost */
-	FATE_DAEMON,   /* the daemon of a cluster's host has ended */
-	FATE_SESSION,  /* the host's session was not confirmed in time */
-	FATE_TTL,      /* no renewal was confirmed in time */
-	FATE_GRACE,    /* the same, for the lease of --grace */
-	FATE_RENEWER,  /* the process that renews that lease has died */
+/* What has become of a hold. All from STATE_REVOKED on are losses. */
+enum hold_state {
+	STATE_HELD,
+	STATE_RELEASED,        /* its last descriptor was closed, after watchdog_let_go() */
+	STATE_REVOKED,         /* the daemon says that it is lost */
+	STATE_DAEMON_ENDED,    /* the daemon of a cluster's host has ended */
+	STATE_SESSION_EXPIRED, /* the host's session was not confirmed in time */
+	STATE_TTL_EXPIRED,     /* no renewal was confirmed in time */
+	STATE_GRACE_EXPIRED,   /* the same, for the lease of --grace */
+	STATE_RENEWER_DIED,    /* the process that renews that lease has died */
 };
 
 #define PAUSED_MS 250 /* a process that is this late was paused; it gets as long to catch up */
 
 /* What the thread knows at one moment. Times are milliseconds of CLOCK_BOOTTIME, or NEVER. */
 struct verdict {
-	enum fate fate, overdue; /* what is known; what it means if the deadline passes */
-	int64_t deadline_ms;     /* when the hold counts as lost */
-	int64_t last_ms;         /* when the job must be killed at the latest */
-	int64_t ttl_ms;          /* of the hold, as last seen */
-	int trouble;             /* the errno of the first check that failed */
-	bool closed;             /* watchdog_let_go() is done */
+	enum hold_state state, overdue; /* what is known; what it means if the deadline passes */
+	int64_t deadline_ms;            /* when the hold counts as lost */
+	int64_t last_ms;                /* when the job must be killed at the latest */
+	int64_t ttl_ms;                 /* of the hold, as last seen */
+	int trouble;                    /* the errno of the first check that failed */
+	bool closed;                    /* watchdog_let_go() is done */
 	bool renewed; /* the renewer has confirmed the lease, even if `deadline_ms` is old */
 	bool stuck;   /* the thread waits for a daemon that seems to hang */
 };
@@ -56,16 +56,16 @@ struct watchdog {
 	_Atomic pid_t guard; /* the hold is not renewed while this process is stopped; 0: none */
 
 	/* The rest is private. */
-	_Atomic enum fate fate, overdue;
+	_Atomic enum hold_state state, overdue;
 	_Atomic int64_t deadline_ms, last_ms, ttl_ms;
 	_Atomic int trouble;
 	_Atomic int64_t busy_ms; /* since when a check runs, or 0 */
 	_Atomic bool letting_go;
-	_Atomic uint32_t outcome, told; /* of the job, and the last one sent; or OUTCOME_NONE */
+	_Atomic uint32_t outcome, sent; /* of the job, and the last one sent; or OUTCOME_NONE */
 	struct mount mount;
 	char name[NAME_MAX + 1];
 	struct hold hold;
-	struct tenure *tenure; /* of the renewer; NULL: there is none */
+	struct renewed_lease *lease; /* of the renewer; NULL: there is none */
 	int epoll, wake;
 	bool borrowed; /* the hold is another process's, so only its token is known */
 	bool listens, orphan, hung_up; /* the hold is in `epoll`; its mount is dead; it is lost */
@@ -75,10 +75,10 @@ struct watchdog {
 };
 
 /* Finds out whether the mount is a cluster's, and sets the first deadline. `names` are those of the hold, which has no
- * descriptor if it is an ancestor's. `tenure` may be NULL. Returns 0 or an errno.
+ * descriptor if it is an ancestor's. `lease` may be NULL. Returns 0 or an errno.
  * The descriptors stay open until the process ends, and a child process may take over. */
 int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const char *names,
-	const struct hold *hold, struct tenure *tenure);
+	const struct hold *hold, struct renewed_lease *lease);
 
 /* Starts the thread, which runs until the hold or the process ends. Returns 0 or an errno. */
 int watchdog_start(struct watchdog *watchdog);
