@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/eventfd.h>
 #include <sys/ioctl.h>
 #include <sys/timerfd.h>
 
@@ -37,20 +36,28 @@ static int session_read(struct watchdog *watchdog, int64_t *until_ms)
 	return 0;
 }
 
-/* Publishes the earlier of the deadlines, and sets the timer to it. */
+/* Returns the state of the hold if its deadline passes at `ms`. */
+static enum hold_state state_after(const struct watchdog *watchdog, int64_t ms)
+{
+	if (ms == watchdog->session.lost_ms)
+		return STATE_SESSION_EXPIRED;
+	return watchdog->lease ? STATE_GRACE_EXPIRED : STATE_TTL_EXPIRED;
+}
+
+/* Publishes the earlier of the deadlines, and then sets the timer to it. */
 static void deadline_set(struct watchdog *watchdog)
 {
 	const int64_t ms = least(watchdog->session.lost_ms, watchdog->ttl.lost_ms);
 	const struct itimerspec when = {.it_value = {ms / 1000, ms % 1000 * 1000000}};
 
-	if (ms == NEVER)
-		return;
-	watchdog->overdue = ms == watchdog->session.lost_ms ? STATE_SESSION_EXPIRED
-		: watchdog->lease                           ? STATE_GRACE_EXPIRED
-							    : STATE_TTL_EXPIRED;
-	watchdog->last_ms = least(watchdog->session.kill_ms, watchdog->ttl.kill_ms);
-	watchdog->deadline_ms = ms;
-	timerfd_settime(watchdog->timer, TFD_TIMER_ABSTIME, &when, NULL);
+	if (ms != NEVER) {
+		watchdog->known.overdue = state_after(watchdog, ms);
+		watchdog->known.last_ms = least(watchdog->session.kill_ms, watchdog->ttl.kill_ms);
+		watchdog->known.deadline_ms = ms;
+	}
+	watchdog_publish(watchdog);
+	if (ms != NEVER)
+		timerfd_settime(watchdog->timer, TFD_TIMER_ABSTIME, &when, NULL);
 }
 
 /* The job may have changed the TTL since the last renewal. The hold then lasts at least as long as this says. */
@@ -126,7 +133,7 @@ static int renew(struct watchdog *watchdog)
 /* Takes the deadline from the renewer. Returns ESTALE once that process has closed the pipe. */
 static int renewer_check(struct watchdog *watchdog)
 {
-	watchdog->ttl_ms = watchdog->lease->ttl_ms;
+	watchdog->known.ttl_ms = watchdog->lease->ttl_ms;
 	watchdog->ttl = lease_deadlines(watchdog->lease);
 	deadline_set(watchdog);
 	return watchdog->hung_up ? ESTALE : 0;
@@ -146,7 +153,7 @@ int confirm_check(struct watchdog *watchdog, bool in_doubt)
 		err = session_check(watchdog);
 	if (err == 0 && renewal_is_due(watchdog) && !is_suspended(watchdog))
 		err = renew(watchdog);
-	watchdog->ttl_ms = watchdog->hold.ttl_ms;
+	watchdog->known.ttl_ms = watchdog->hold.ttl_ms;
 	if (err != ESTALE) {
 		watchdog->ttl = hold_deadlines(&watchdog->hold);
 		deadline_set(watchdog);
@@ -160,7 +167,7 @@ void confirm_weigh(struct watchdog *watchdog)
 	int64_t until_ms = 0;
 	cJSON *event;
 
-	if (boot_ms() >= watchdog->deadline_ms ||
+	if (boot_ms() >= watchdog->known.deadline_ms ||
 		(watchdog->cluster && !leased &&
 			(session_read(watchdog, &until_ms) || until_ms <= boot_ms())))
 		return;
@@ -169,9 +176,8 @@ void confirm_weigh(struct watchdog *watchdog)
 	if (!event && leased && watchdog->lease->variable) /* its owner's unlock is like a break */
 		event = history_last(
 			&watchdog->mount, "release", NULL, "token", (int64_t)watchdog->hold.token);
-	watchdog->last_ms = (leased ? event != NULL : event == NULL) ? NEVER : 0;
+	watchdog->known.last_ms = (leased ? event != NULL : event == NULL) ? NEVER : 0;
 	cJSON_Delete(event);
-	eventfd_write(watchdog->news, 1);
 }
 
 int confirm_wait_ms(const struct watchdog *watchdog, int err)
@@ -184,7 +190,7 @@ int confirm_wait_ms(const struct watchdog *watchdog, int err)
 
 	if (watchdog->lease)
 		wait_ms = llabs(watchdog->ttl.lost_ms - now_ms) / 3;
-	if (watchdog->closed)
+	if (watchdog->known.closed)
 		wait_ms = least(wait_ms, IDLE_MS);
 	if (err)
 		wait_ms = watchdog->orphan && !watchdog->hold.ttl_ms ? ORPHAN_MS : RETRY_MS;
@@ -231,7 +237,8 @@ int confirm_begin(struct watchdog *watchdog)
 		return err;
 	/* After a slow reply the deadline may have passed already, and the job must not begin on that. */
 	for (int left = BEGIN_CHECKS; left > 0; left--)
-		if ((err = confirm_check(watchdog, false)) || watchdog->deadline_ms > boot_ms())
+		if ((err = confirm_check(watchdog, false)) ||
+			watchdog->known.deadline_ms > boot_ms())
 			return err;
 	return ETIMEDOUT;
 }

@@ -7,7 +7,7 @@
 /* Returns true if the watchdog's own descriptor of the hold works. */
 static inline bool watchdog_has_descriptor(const struct watchdog *watchdog)
 {
-	return !watchdog->closed && !watchdog->orphan;
+	return !watchdog->known.closed && !watchdog->orphan;
 }
 
 /* Finds out whether the mount is a cluster's, and sets the first deadline. Returns 0 or an errno. */
@@ -20,7 +20,7 @@ int confirm_check(struct watchdog *watchdog, bool in_doubt);
 /* Returns the time until the next check, after one that returned `err`. -1: none is needed. */
 int confirm_wait_ms(const struct watchdog *watchdog, int err);
 
-/* Moves watchdog::last_ms after the daemon has revoked the hold before its deadline. A break by force leaves the job all its
+/* Moves verdict::last_ms after the daemon has revoked the hold before its deadline. A break by force leaves the job all its
  * time. A TTL that the job has shortened leaves it none, nor does any other end of a lease, such as a restore of etcd. */
 void confirm_weigh(struct watchdog *watchdog);
 

@@ -106,7 +106,7 @@ static _Noreturn void loop_exit(struct loop *loop)
 		courier_run(loop->watchdog, loop->duty->grace_ms);
 	}
 	/* Guard asks the renewer as soon as the channel closes, so the pipe must close first. */
-	if (loop->duty->renewer.lease && !watchdog->closed)
+	if (loop->duty->renewer.lease && !watchdog_verdict(watchdog).closed)
 		close(loop->duty->hold.fd);
 	_exit(0);
 }

@@ -17,6 +17,24 @@
 #include "core/base/outcome.h"
 #include "renewer.h"
 
+/* Protects watchdog::published, and is held only to copy it. A process has one watchdog. A courier must not take this mutex,
+ * since it is forked while the thread runs. */
+static pthread_mutex_t publishing = PTHREAD_MUTEX_INITIALIZER;
+
+void watchdog_publish(struct watchdog *watchdog)
+{
+	pthread_mutex_lock(&publishing);
+	watchdog->published = watchdog->known;
+	pthread_mutex_unlock(&publishing);
+}
+
+/* Publishes the verdict, and wakes the main thread. */
+static void announce(struct watchdog *watchdog)
+{
+	watchdog_publish(watchdog);
+	eventfd_write(watchdog->news, 1);
+}
+
 static bool is_dead(int err)
 {
 	return err == ENOTCONN || err == ECONNABORTED;
@@ -45,18 +63,20 @@ static bool is_open(const struct watchdog *watchdog)
 static void judge(struct watchdog *watchdog, int err)
 {
 	if (!is_open(watchdog))
-		watchdog->state = STATE_RELEASED;
+		watchdog->known.state = STATE_RELEASED;
 	else if (err == ESTALE)
-		watchdog->state = watchdog->lease ? watchdog->lease->state : STATE_REVOKED;
+		watchdog->known.state = watchdog->lease ? watchdog->lease->state : STATE_REVOKED;
 	else if (is_dead(err) && watchdog->cluster)
-		watchdog->state = STATE_DAEMON_ENDED;
-	else if (err && !watchdog->cluster && !watchdog->trouble)
-		watchdog->trouble = err;
+		watchdog->known.state = STATE_DAEMON_ENDED;
+	else if (err && !watchdog->cluster && !watchdog->known.trouble)
+		watchdog->known.trouble = err;
 	else
 		return;
-	eventfd_write(watchdog->news, 1);
-	if (watchdog->state == STATE_REVOKED)
+	announce(watchdog);
+	if (watchdog->known.state == STATE_REVOKED) {
 		confirm_weigh(watchdog);
+		announce(watchdog);
+	}
 }
 
 /* Adds the hold to the epoll set, which asks the daemon. Returns 0 or an errno. */
@@ -74,9 +94,9 @@ static void descriptor_close(struct watchdog *watchdog)
 {
 	hold_drop(&watchdog->hold);
 	if (!is_open(watchdog))
-		watchdog->state = STATE_RELEASED;
-	watchdog->closed = true;
-	eventfd_write(watchdog->news, 1);
+		watchdog->known.state = STATE_RELEASED;
+	watchdog->known.closed = true;
+	announce(watchdog);
 }
 
 /* Reports the outcome by the token. Returns false if a later attempt may succeed. */
@@ -109,19 +129,19 @@ void watchdog_deliver(struct watchdog *watchdog)
  * comes from the kernel, when the mount is dead or the pipe has no reader. Returns as confirm_check(). */
 static int step(struct watchdog *watchdog, uint32_t events, bool in_doubt)
 {
-	const bool letting_go =
-		watchdog->letting_go; /* read first, since it is set after the outcome */
+	/* The main thread sets this after the outcome, so it is read before the outcome. */
+	const bool letting_go = watchdog->letting_go;
 	int err;
 
 	watchdog->busy_ms = boot_ms();
 	watchdog_deliver(watchdog);
 	err = listen_begin(watchdog);
 	watchdog->hung_up |= (events & (watchdog->lease ? EPOLLERR : EPOLLHUP)) != 0;
-	if (err == 0 && letting_go && !watchdog->closed)
+	if (err == 0 && letting_go && !watchdog->known.closed)
 		descriptor_close(watchdog);
-	if (err == 0 && watchdog->state == STATE_HELD)
+	if (err == 0 && watchdog->known.state == STATE_HELD)
 		err = confirm_check(watchdog, in_doubt || events);
-	if (!watchdog->cluster && (is_dead(err) || (watchdog->closed && events)))
+	if (!watchdog->cluster && (is_dead(err) || (watchdog->known.closed && events)))
 		watchdog->orphan = true;
 	judge(watchdog, err);
 	watchdog->busy_ms = 0;
@@ -133,7 +153,7 @@ static void *watchdog_run(void *data)
 	struct watchdog *watchdog = data;
 	struct epoll_event event;
 
-	for (int err = step(watchdog, 0, false); watchdog->state == STATE_HELD;) {
+	for (int err = step(watchdog, 0, false); watchdog->known.state == STATE_HELD;) {
 		if (epoll_wait(watchdog->epoll, &event, 1, confirm_wait_ms(watchdog, err)) < 1)
 			event.events = 0;
 		err = step(watchdog, event.events & (EPOLLERR | EPOLLHUP), err != 0);
@@ -146,8 +166,7 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 {
 	struct epoll_event wake = {.events = EPOLLIN | EPOLLET};
 
-	*watchdog = (struct watchdog){.last_ms = NEVER,
-		.deadline_ms = NEVER,
+	*watchdog = (struct watchdog){.known = {.last_ms = NEVER, .deadline_ms = NEVER},
 		.mount = *mount,
 		.hold = *hold,
 		.lease = lease,
@@ -183,15 +202,13 @@ struct verdict watchdog_verdict(const struct watchdog *watchdog)
 {
 	const int64_t busy_ms = watchdog->busy_ms;
 
-	return (struct verdict){.state = watchdog->state,
-		.overdue = watchdog->overdue,
-		.deadline_ms = watchdog->deadline_ms,
-		.last_ms = watchdog->last_ms,
-		.ttl_ms = watchdog->ttl_ms,
-		.trouble = watchdog->trouble,
-		.closed = watchdog->closed,
-		.renewed = watchdog->lease && boot_ms() < lease_deadlines(watchdog->lease).lost_ms,
-		.stuck = busy_ms && boot_ms() - busy_ms > PAUSED_MS};
+	pthread_mutex_lock(&publishing);
+	struct verdict verdict = watchdog->published;
+
+	pthread_mutex_unlock(&publishing);
+	verdict.renewed = watchdog->lease && boot_ms() < lease_deadlines(watchdog->lease).lost_ms;
+	verdict.stuck = busy_ms && boot_ms() - busy_ms > PAUSED_MS;
+	return verdict;
 }
 
 void watchdog_report(struct watchdog *watchdog, uint32_t outcome)
@@ -206,7 +223,8 @@ void watchdog_report(struct watchdog *watchdog, uint32_t outcome)
 
 bool watchdog_is_reporting(const struct watchdog *watchdog)
 {
-	return watchdog->outcome != watchdog->sent && watchdog->state == STATE_HELD;
+	return watchdog->outcome != watchdog->sent &&
+		watchdog_verdict(watchdog).state == STATE_HELD;
 }
 
 void watchdog_let_go(struct watchdog *watchdog)
