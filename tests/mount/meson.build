@@ -12,7 +12,7 @@ mount_extra = ['advice-roles', 'boot', 'boot-early', 'busy', 'cluster-manual', '
 mount_release = ['boot', 'cluster-records-mixed', 'first-day', 'root-install', 'upgrade-unfit', 'week']
 # The long tests start first.
 mount_long = ['audit-busy', 'boot', 'cluster-alarm', 'cluster-commands', 'cluster-grace', 'cluster-guard', 'cluster-leases', 'cluster-loading', 'cluster-mosaic', 'cluster-slow-load', 'cluster-tls', 'older', 'orphans', 'rotate', 'sqlite',
-  'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'guard', 'guard-compare', 'guard-job', 'idioms', 'mosaic',
+  'completion', 'deadlock', 'disk-damage', 'file-locks-points', 'guard', 'guard-compare', 'guard-whole-job', 'idioms', 'mosaic',
   'mosaic-modes', 'mosaic-private', 'mosaic-scenes', 'mosaic-screen', 'package', 'readme', 'root-install', 'spellings', 'survive-ends',
   'survive-supervisor', 'twin', 'unit', 'unstable', 'upgrade-odd', 'week', 'first-day']
 # These need programs of tests/histories or tests/cluster, which register them. `debian` is registered below.
