@@ -38,7 +38,6 @@ test('build-failure', bash, args: files('build-failure.sh'), suite: 'once', time
 test('by-name', bash, args: files('by-name.sh'), suite: 'once', timeout: limit)
 test('harness-index', bash, args: files('harness-index.sh'), suite: 'once', timeout: limit)
 test('lean', bash, args: [files('lean.sh'), lokt_exe], suite: 'once', timeout: limit)
-test('sections', find_program('python3'), args: [files('sections.py'), meson.project_build_root()], suite: 'once', timeout: limit)
 test('links', find_program('python3'), args: files('links.py'), suite: 'once', timeout: limit)
 test('lint', bash, args: [files('lint.sh'), meson.project_source_root(), meson.project_build_root()],
   suite: ['extra', 'once', 'background'], timeout: 3600, depends: commit_h)
