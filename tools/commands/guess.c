@@ -27,7 +27,7 @@ static const struct guess {
 	{" history timeline runs failed failures report summary statistics ",
 		"show what ran, waited and failed", "stats", ""},
 	{" job board health healthcheck healthchecks monitor dashboard overview cron ",
-		"show whether the jobs are well", "jobs", ""},
+		"show whether the jobs are healthy", "jobs", ""},
 	{" trouble overdue late alert alerts problems ", "show the jobs in trouble",
 		"jobs --trouble", ""},
 	{" forget unwatch ", "end the watch of a job", "jobs --forget", "NAME"},

@@ -252,7 +252,7 @@ static bool flags_read(struct guard *guard, int argc, char **argv, const char *w
 			.limit = 255, .letter = 'E'},
 
 		{FLAG("exclusive", FLAG_ON, &guard->exclusive, NULL,
-			 "be the only holder, which is the default (also: -e)"),
+			 "be the only holder; default outside a pool (also: -e)"),
 			.letter = 'x', .second_letter = 'e', .release = 5,
 			.heading = "Sharing the lock"},
 		FLAG_SHARED(request, 's'),

@@ -1,4 +1,4 @@
-/* An export in memory, and its JSON. lokt(5) describes that format under EXPORTS. */
+/* An export in memory, and its JSON. lokt-formats(5) describes that format under EXPORTS. */
 #ifndef TOOLS_ARCHIVE_H
 #define TOOLS_ARCHIVE_H
 

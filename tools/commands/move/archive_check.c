@@ -30,7 +30,7 @@ static bool watches_check(const struct archive *archive, const char *name)
 
 		if (watch->uid == watch[-1].uid && strcmp(watch->name, watch[-1].name) == 0) {
 			say("cannot import %s: the watch %s of uid %" PRIu32
-			    " is there twice; see EXPORTS in lokt(5)",
+			    " is there twice; see EXPORTS in lokt-formats(5)",
 				name, watch->name, watch->uid);
 			return false;
 		}
@@ -44,8 +44,9 @@ static bool declarations_check(const struct archive *archive, const char *name)
 		const struct declared_file *file = &archive->declarations[i];
 
 		if (strcmp(file->terms.pattern, file[-1].terms.pattern) == 0) {
-			say("cannot import %s: %s is declared twice; see EXPORTS in lokt(5)", name,
-				file->terms.pattern);
+			say("cannot import %s: %s is declared twice; see EXPORTS in "
+			    "lokt-formats(5)",
+				name, file->terms.pattern);
 			return false;
 		}
 	}
@@ -58,8 +59,8 @@ static bool files_check(const struct archive *archive, const char *name)
 		const char *why = file_misfit(archive, &archive->files[i]);
 
 		if (why) {
-			say("cannot import %s: files/%.256s %s; see EXPORTS in lokt(5)", name,
-				archive->files[i].path, why);
+			say("cannot import %s: files/%.256s %s; see EXPORTS in lokt-formats(5)",
+				name, archive->files[i].path, why);
 			return false;
 		}
 	}
