@@ -51,7 +51,7 @@ struct term {
 
 /* The trouble of a watched job that has failed or is overdue. These members are optional, and an older lokt skips them.
  * Times are since 1970, and 0 stands for none. */
-struct setback {
+struct watch_trouble {
 	uint32_t failures, acked_uid;
 	int64_t failed_ms; /* also set after a run of guard without an outcome */
 	int64_t due_ms;    /* the deadline that it has missed */
@@ -65,7 +65,7 @@ struct watch {
 	uint32_t uid;
 	int64_t overdue_ms;
 	int64_t present_ms; /* of an import: the overdue_ms that the mount has for this job, or 0 */
-	struct setback setback;
+	struct watch_trouble trouble;
 };
 
 enum file_kind { FILE_PLAIN, FILE_FOLDER, FILE_SYMLINK, FILE_HARDLINK, FILE_KINDS };
@@ -120,9 +120,9 @@ const struct term *archive_find_take(const struct archive *archive);
 const struct term *archive_find_new_freeze(const struct archive *archive);
 
 /* Returns true if the job has failed or is overdue. */
-static inline bool setback_is_set(const struct setback *setback)
+static inline bool watch_trouble_is_set(const struct watch_trouble *trouble)
 {
-	return setback->failed_ms || setback->due_ms;
+	return trouble->failed_ms || trouble->due_ms;
 }
 
 /* Returns true if the mount of an import watches this job with another time. */

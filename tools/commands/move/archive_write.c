@@ -114,19 +114,19 @@ static void file_write(const struct file *file, struct text *text)
 		bytes_write(text, "target", file->data.data);
 }
 
-static void setback_write(const struct setback *setback, struct text *text)
+static void watch_trouble_write(const struct watch_trouble *trouble, struct text *text)
 {
-	if (setback->failed_ms) {
-		text_key_u64(text, "failures", setback->failures);
-		text_key_time(text, "failed_ts", setback->failed_ms);
+	if (trouble->failed_ms) {
+		text_key_u64(text, "failures", trouble->failures);
+		text_key_time(text, "failed_ts", trouble->failed_ms);
 	}
-	if (setback->due_ms)
-		text_key_time(text, "due_ts", setback->due_ms);
-	if (setback->stopped_ms)
-		text_key_time(text, "stopped_ts", setback->stopped_ms);
-	if (setback->acked_ms) {
-		text_key_time(text, "acked_ts", setback->acked_ms);
-		text_key_u64(text, "acked_uid", setback->acked_uid);
+	if (trouble->due_ms)
+		text_key_time(text, "due_ts", trouble->due_ms);
+	if (trouble->stopped_ms)
+		text_key_time(text, "stopped_ts", trouble->stopped_ms);
+	if (trouble->acked_ms) {
+		text_key_time(text, "acked_ts", trouble->acked_ms);
+		text_key_u64(text, "acked_uid", trouble->acked_uid);
 	}
 }
 
@@ -135,7 +135,7 @@ void watch_write(const struct watch *watch, struct text *text)
 	text_key_string(text, "name", watch->name);
 	text_key_u64(text, "uid", watch->uid);
 	text_key_u64(text, "overdue_ms", (uint64_t)watch->overdue_ms);
-	setback_write(&watch->setback, text);
+	watch_trouble_write(&watch->trouble, text);
 }
 
 /* Without a watch there is no such member, as in the earlier versions. */
@@ -166,7 +166,7 @@ static void declaration_write(
 		text_key_u64(text, "overdue_ms", file->terms.overdue_ms);
 	for (size_t i = 0; i < archive->n_declared_watches; i++)
 		if (strcmp(archive->declared_watches[i].name, file->terms.pattern) == 0)
-			setback_write(&archive->declared_watches[i].setback, text);
+			watch_trouble_write(&archive->declared_watches[i].trouble, text);
 	contents_write(file->description, file->len, text);
 }
 

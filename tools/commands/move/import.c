@@ -130,7 +130,7 @@ static bool watches_send(const struct site *site, const struct watch *watches, s
 		char what[NAME_MAX_LEN + 32];
 		struct text line = {0};
 
-		if (watch->present_ms && !setback_is_set(&watch->setback))
+		if (watch->present_ms && !watch_trouble_is_set(&watch->trouble))
 			continue;
 		text_put(&line, "{\"event\":\"watch\"");
 		watch_write(watch, &line);
@@ -158,7 +158,7 @@ static void trouble_report(const struct site *site, const struct archive *archiv
 	char why[RECORDS_TEXT];
 
 	for (size_t i = 0; i < archive->n_watches; i++)
-		count += setback_is_set(&archive->watches[i].setback);
+		count += watch_trouble_is_set(&archive->watches[i].trouble);
 	if (count > 0 && records_lack_acks(why, &site->mount))
 		say("the trouble of %zu failed or overdue job%s is left out: %s", count,
 			str_plural((int64_t)count), why);

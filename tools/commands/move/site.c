@@ -212,34 +212,34 @@ void site_terms(const struct site *site, struct archive *archive)
 
 /* Reads what a job's record says of its trouble. A failure has the time of the last run. A record that was itself imported has no
  * runs, so its failure gets the present time. */
-static struct setback setback_of(const struct site *site, const cJSON *job)
+static struct watch_trouble watch_trouble_of(const struct site *site, const cJSON *job)
 {
 	const cJSON *watch = json_object(job, "watch"), *acked = json_object(watch, "acked");
 	const cJSON *last = json_object(job, "last");
-	struct setback setback = {.failures = (uint32_t)json_int(job, "failures", 0)};
+	struct watch_trouble trouble = {.failures = (uint32_t)json_int(job, "failures", 0)};
 
-	if (setback.failures > 0 || json_true(job, "untold"))
-		setback.failed_ms =
+	if (trouble.failures > 0 || json_true(job, "untold"))
+		trouble.failed_ms =
 			last ? json_time(last, "ended_ts") : json_time(site->jobs, "now");
 	if (json_true(watch, "overdue"))
-		setback.due_ms = json_time(watch, "due_ts");
+		trouble.due_ms = json_time(watch, "due_ts");
 	if (cJSON_HasObjectItem(watch, "stopped_ts"))
-		setback.stopped_ms = json_time(watch, "stopped_ts");
+		trouble.stopped_ms = json_time(watch, "stopped_ts");
 	if (acked) {
-		setback.acked_ms = json_time(acked, "ts");
-		setback.acked_uid = (uint32_t)json_int(acked, "uid", 0);
+		trouble.acked_ms = json_time(acked, "ts");
+		trouble.acked_uid = (uint32_t)json_int(acked, "uid", 0);
 	}
-	return setback;
+	return trouble;
 }
 
 void site_watches(const struct site *site, struct archive *archive)
 {
 	json_each(job, site->jobs, "jobs") {
 		const int64_t overdue_ms = json_int(json_object(job, "watch"), "overdue_ms", 0);
-		const struct setback setback = setback_of(site, job);
+		const struct watch_trouble trouble = watch_trouble_of(site, job);
 		const bool declared = json_true(job, "declared");
 
-		if (!overdue_ms || (declared && !setback_is_set(&setback)))
+		if (!overdue_ms || (declared && !watch_trouble_is_set(&trouble)))
 			continue;
 		struct watch *watch =
 			declared ? archive_add_declared_watch(archive) : archive_add_watch(archive);
@@ -247,7 +247,7 @@ void site_watches(const struct site *site, struct archive *archive)
 		snprintf(watch->name, sizeof(watch->name), "%s", json_text(job, "name"));
 		watch->uid = (uint32_t)json_int(job, "uid", 0);
 		watch->overdue_ms = overdue_ms;
-		watch->setback = setback;
+		watch->trouble = trouble;
 	}
 	archive_sort(archive);
 }
