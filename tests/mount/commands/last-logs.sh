@@ -221,3 +221,13 @@ line 19 renew '"name":"y"'
 answers 3 incomplete
 echo '{"jobs":null,"unknown":"old-host"}' >"$M/jobs.json"
 answers 3 incomplete
+
+# ---- a success from before the clock was set back proves nothing, and the next one does ----
+begin 1
+line 23 release "$x"',"token":1,"exit":0'
+answers 0 ok --within 4h
+answers 2 overdue --within 2h
+code 2 last x --within 2h
+told "x: overdue, the last success lies in the future; check the clock"
+line 19 release "$x"',"token":2,"exit":0'
+answers 0 ok --within 2h

@@ -17,6 +17,8 @@
 static const struct verdict ok = {CODE_OK, "ok", "ok"};
 static const struct verdict failed = {CODE_HELD, "failed", "failed"};
 static const struct verdict overdue = {CODE_HELD, "overdue", "overdue"};
+static const struct verdict ahead = {
+	CODE_HELD, "overdue", "overdue, the last success lies in the future; check the clock"};
 static const struct verdict never = {CODE_NOT_FOUND, "never", "unknown, the log has no ended run"};
 static const struct verdict untold = {
 	CODE_NOT_FOUND, "untold", "unknown, a run ended without an exit code"};
@@ -71,10 +73,15 @@ static bool log_covers(const struct coverage *log, int64_t from_ms)
 	return !log->broken && (log->complete_ms <= from_ms || (log->first_seq <= 1 && !log->gaps));
 }
 
-/* One success is proof. The lack of one takes a source that has `covered` the period. */
+/* Judges the last `within_ms`. One success is proof, unless it is dated more than that far ahead. To prove that no run
+ * has succeeded, the log or the records must have `covered` the whole period. */
 static const struct verdict *period_judge(
-	const struct standing *standing, bool covered, int64_t from_ms)
+	const struct standing *standing, bool covered, int64_t now_ms, int64_t within_ms)
 {
+	const int64_t from_ms = now_ms - within_ms;
+
+	if (standing->success_ms > now_ms + within_ms)
+		return &ahead;
 	if (standing->success_ms && standing->success_ms >= from_ms)
 		return &ok;
 	if (!covered)
@@ -98,8 +105,8 @@ void standing_judge(
 	else if (is_new(standing, within_ms))
 		standing->verdict = &never;
 	else if (within_ms)
-		standing->verdict =
-			period_judge(standing, log_covers(&query->coverage, from_ms), from_ms);
+		standing->verdict = period_judge(
+			standing, log_covers(&query->coverage, from_ms), query->now_ms, within_ms);
 	else
 		standing->verdict = last_judge(standing, &query->coverage);
 }
@@ -137,7 +144,7 @@ void standing_recall(struct standing *standing, const struct recall *recall,
 	if (is_new(standing, within_ms))
 		return;
 	if (within_ms)
-		standing->verdict = period_judge(standing, covered, from_ms);
+		standing->verdict = period_judge(standing, covered, query->now_ms, within_ms);
 	else if (standing->last.token == recall->last.token &&
 		run_end_ms(&standing->last) >= log->loss_ms)
 		standing->verdict = run_judge(&standing->last);
