@@ -1,7 +1,8 @@
-/* Waits for new lines in the stream `audit` without a pending request, so that the freezer can stop the process.
+/* Waits for new lines in the mount's file `audit` without a pending FUSE request, so that the kernel's freezer, as in a
+ * suspend, can stop the process.
  *
- * A blocking read is a pending request. poll(2) on the file itself sends one when the freezer wakes the caller, and the server
- * may be frozen by then. An epoll set asks the server only after a notification (fact 39 in fs/FUSE.md). */
+ * A blocking read is a pending request. poll(2) on the file itself sends a request when the freezer wakes the caller, and
+ * the server may be frozen by then. An epoll set asks the server only after a notification (fact 39 in fs/FUSE.md). */
 #ifndef TOOLS_FOLLOW_H
 #define TOOLS_FOLLOW_H
 

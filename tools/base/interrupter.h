@@ -7,12 +7,12 @@
 #include <stdint.h>
 #include <time.h>
 
-/* All members are private. A zeroed one is stopped. */
+/* A timer that makes blocking system calls fail with EINTR. All members are private. A zeroed struct is a stopped timer. */
 struct interrupter {
 	bool runs;
 	timer_t timer;
-	struct sigaction action; /* to restore */
-	sigset_t mask;           /* to restore */
+	struct sigaction action; /* SIGURG's previous action, which interrupter_stop() restores */
+	sigset_t mask;           /* the previous signal mask, which interrupter_stop() restores */
 };
 
 /* Sends the first interruption after `ms`, which is positive. They then repeat, since one may come just before the call that it

@@ -2,9 +2,11 @@
 #ifndef TOOLS_PROSE_H
 #define TOOLS_PROSE_H
 
-/* Works as printf(3), but on a terminal it holds a line back until its newline. So end a line before anything else prints.
- * The rest of a folded line is indented to the text behind its label, as in "  held    by ada", or else by four. A word is never
- * split. The text must be clean, and has no styles. */
+/* Prints like printf(3), but on a terminal it wraps long lines between words. It buffers a line there until the newline, so
+ * finish each line before anything else prints.
+ *
+ * Continuation lines are indented by four, or to the text after a leading keyword, as in "  held    by ada". The text must
+ * be safe to print, and have no escape sequences for styles. */
 void prose(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 #endif

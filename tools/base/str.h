@@ -12,13 +12,13 @@ const char *str(const char *format, ...) __attribute__((format(printf, 1, 2), re
 /* Returns the formatted text if the condition is true, or else "". */
 #define str_if(condition, ...) ((condition) ? str(__VA_ARGS__) : "")
 
-/* Returns `before` and `text`, or "" if `text` is empty. */
+/* Returns `text` with the prefix `before`, or "" if `text` is empty. */
 const char *str_opt(const char *before, const char *text);
 
 /* Joins the texts that are not empty, with `glue` between them. */
 #define str_join(glue, ...) str_join_all(glue, (const char *[]){__VA_ARGS__, NULL})
 
-/* Does the same for an array that ends with NULL. */
+/* Joins the non-empty strings of the NULL-terminated array `texts`, with `glue` between them. */
 const char *str_join_all(const char *glue, const char *const texts[]);
 
 /* Returns "s", unless the count is 1. */

@@ -1,6 +1,7 @@
 /* ncurses, loaded at its first use. Include this in place of <ncurses.h>, and after <term.h>.
  *
- * A name that the list lacks still works, but then every command loads the library. tests/lean.sh finds that. */
+ * Each ncurses symbol that Lokt uses needs a macro below. A symbol without a macro still works, but then every command
+ * loads the library at its start. tests/lean.sh detects that. */
 #ifndef TOOLS_TERMINAL_H
 #define TOOLS_TERMINAL_H
 

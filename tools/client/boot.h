@@ -8,7 +8,7 @@
 
 #include "remount.h"
 
-/* The finding that boot_is_forgotten() makes. */
+/* The warning for a mount that nothing starts at boot; see boot_is_forgotten(). */
 #define BOOT_FORGOTTEN "the mount does not come back after a reboot, so its watched jobs then stop"
 
 /* Returns true if root has set up a mount, or this user has a unit for one. It only reads files. */
@@ -18,11 +18,13 @@ bool boot_is_configured(void);
  * is such a unit. */
 bool boot_is_pending(const char *path);
 
-/* Returns true if lokt mount looks after the mount at `point`, and nothing starts it at boot. It then writes what to do.
- * `status` is the mount's status or summary. It returns false for another user's own mount, and in a job's container. */
+/* Returns true if `lokt mount` manages the mount at `point`, and nothing starts that mount at boot. It then writes the
+ * remedy to `advice`. `status` is the mount's status or summary. Returns false for another user's private mount, and inside
+ * a job's container. */
 bool boot_is_forgotten(char advice[REMOUNT_TEXT], const char *point, const cJSON *status);
 
-/* Prints that finding and its advice, if it holds. Call it for a mount with watched jobs, and only if hints are wanted. */
+/* Prints a warning and its remedy if the mount at `point` would not come back after a reboot; see boot_is_forgotten(). Call
+ * it only for a mount with watched jobs, and only if hints are wanted. */
 void boot_hint(const char *point, const cJSON *status);
 
 /* Writes the advice to mount at `point` from the crontab, for a machine without systemd. */

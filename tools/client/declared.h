@@ -1,4 +1,5 @@
-/* Declarations, as the mount shows them: the object "declared" of a name's status, and each one of that array in jobs.json. */
+/* Helpers for a declaration in JSON: the object "declared" of a name's status, or an element of the array "declared" in
+ * jobs.json. */
 #ifndef TOOLS_DECLARED_H
 #define TOOLS_DECLARED_H
 
@@ -13,38 +14,42 @@
 struct mount;
 struct request;
 
-#define DESCRIPTION_TEXT 1025 /* room for any description */
+#define DESCRIPTION_TEXT 1025 /* the buffer size for a declaration's description */
 
 /* Returns the permission bits of a declaration's file. */
 unsigned declared_mode(const cJSON *declared);
 
-/* Returns who may take its names, besides admins: "root", "maria and group web", "everyone", "everyone but group web". */
+/* Returns, as text, who besides admins may take the locks that a declaration governs: "root", "maria and group web",
+ * "everyone", "everyone but group web". */
 struct who declared_takers(const cJSON *declared);
 
-/* Returns who may freeze them: "root", or "maria and group web". */
+/* Returns, as text, who may freeze the locks that a declaration governs: "root", or "maria and group web". */
 struct who declared_freezers(const cJSON *declared);
 
 /* Returns ", the declaration's owner maria", for a list of those who have an admin's rights. Returns "" for NULL. */
 struct who declared_owner_clause(const cJSON *declared);
 
-/* Returns true if the groups of the user database let a user take its names, or if `declared` is NULL. The daemon answers only
- * for the process that asks, whose groups may be others. */
+/* Returns true if the user `uid` may take a declaration's locks, judged by the Unix groups in the user database. Also
+ * returns true if `declared` is NULL. This is an estimate: the daemon judges by the requesting process, whose groups may
+ * differ. */
 bool declared_admits_account(const cJSON *declared, uid_t uid);
 
-/* Returns true if the groups of a running process let it take them. */
+/* Returns true if the Unix groups of the running process `pid` allow it to take a declaration's locks. */
 bool declared_admits_process(const cJSON *declared, int64_t pid);
 
-/* Reads its description as one line that is safe to print. Writes "" if there is none, or the caller may not read it. */
+/* Reads a declaration's description into `out`, as one line that is safe to print. Writes "" if there is no description, or
+ * the caller may not read it. */
 void declared_description(
 	char out[DESCRIPTION_TEXT], const struct mount *mount, const cJSON *declared);
 
-/* Asks the mount about one name. Returns true if it says that the caller may not take it. */
+/* Returns true if the mount says that a declaration forbids the caller to take the lock `name`. */
 bool declared_bars(const struct mount *mount, const char *name);
 
-/* Asks the mount for the size that is declared for one name. Returns 0 if there is none, or -1 with errno set. */
+/* Asks the mount for the declared number of slots of `name`. Returns 0 if none is declared, or -1 with errno set. */
 int64_t declared_size(const struct mount *mount, const char *name);
 
-/* Gives a request that adapts the declared size of its name. Returns true if that has changed its size. */
+/* If request::adapts is set, copies the declared number of slots of the request's name into request::slots. Returns true if
+ * that has changed the request. */
 bool declared_size_adopt(const struct mount *mount, struct request *request);
 
 #endif

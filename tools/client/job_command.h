@@ -4,9 +4,9 @@
 
 #include "process.h"
 
-/* Writes the command line of an item of the status, cleaned and without its program's folder or interpreter: "backup.sh --full".
- * That of a guard is its job's. Writes "" if the process is on another host, has ended, is hidden, or only took a lease.
- * Returns `out`. */
+/* Writes the command line of a holder or waiter, safe to print and without the program's folder or interpreter:
+ * "backup.sh --full". For a `lokt guard` it writes the guarded job's command line. Writes "" if the process is on another
+ * host, has ended, is hidden, or only took a lease. Returns `out`. */
 const char *job_command(char out[PROCESS_COMMAND], const cJSON *item);
 
 #endif

@@ -1,5 +1,5 @@
-/* The processes that keep a hold which its opener has no more: a daemon that is started under a lock inherits the
- * descriptor, and the lock with it. */
+/* Finds keepers: the processes that keep a hold alive after the process that opened the lock has closed it or ended. For
+ * example, a daemon that is started under a lock inherits the descriptor, and the lock with it. */
 #ifndef TOOLS_KEEPER_H
 #define TOOLS_KEEPER_H
 
@@ -9,12 +9,14 @@
 
 struct mount;
 
-/* Looks for them in /proc, as far as that shows them to the caller. Each holder in `status` (of one lock, or of all)
- * whose opener has ended or closed it gets a member "keepers": the ids of the processes that were found, the eldest
- * first. The holders of one lock share these arrays, so do not change or detach them. The mount is asked nothing. */
+/* Searches /proc for the processes that have inherited a hold, as far as the caller can see them. `status` is that of one
+ * lock or of all. Each holder whose opener has ended or closed the descriptor gets a member "keepers" with their pids, the
+ * oldest first. The holders of one lock share these arrays, so do not change or detach them. No request goes to the
+ * mount. */
 void keepers_find(const struct mount *mount, cJSON *status);
 
-/* The first of them; 0: nobody is seen, or the opener still has the hold. */
+/* Returns the pid of the oldest process that has inherited this hold, from the "keepers" that keepers_find() has added.
+ * Returns 0 if no such process is visible, or the opener still has the hold. */
 int64_t keeper_first(const cJSON *holder);
 
 /* Returns the process of this host that has a hold or waits now. Returns 0 if it is on another host, has ended or is hidden.
@@ -25,8 +27,9 @@ int64_t keeper_local(const cJSON *item);
  * does not show which of them has the lock. */
 cJSON *openers_find(const struct mount *mount, const char *path);
 
-/* Adds "keepers" to the "holder" of a flock whose process has ended, from the file's "open_by". It adds none if the file
- * was also opened by a process that neither holds nor waits, because that cannot be told from a keeper. */
+/* For a flock whose locking process has ended, adds the processes that inherited the lock to the status's "holder", as
+ * "keepers". They come from the file's "open_by". Adds nothing if a process that neither holds nor waits has also opened
+ * the file, because that process cannot be told from a keeper. */
 void keepers_find_flock(cJSON *status);
 
 #endif

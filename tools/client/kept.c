@@ -1,4 +1,5 @@
-/* See kept.h. A file has a line with the token, the start and the sink, a line with the file's name, and the run's lines. */
+/* See kept.h. A cache file has this format: a line with the run's token, start time and enum sink, a line with the path of
+ * the run's standard error, and then the saved lines of output. */
 #include "kept.h"
 
 #include <fcntl.h>

@@ -9,16 +9,17 @@
 struct mount;
 
 #define KEPT_LINES 10
-#define KEPT_LINE 320 /* room for one line, with its newline */
-#define KEPT_FILE 512 /* room for the name of the run's file */
+#define KEPT_LINE 320 /* the buffer size for one saved line of output, with its newline */
+/* The buffer size for the path of the file that was the run's standard error. */
+#define KEPT_FILE 512
 #define KEPT_TEXT (KEPT_LINES * KEPT_LINE + 1)
 
 /* What the run's standard error was. The files store these letters. */
 enum sink {
-	SINK_FILE = 'f',   /* only this one has lines */
-	SINK_STILL = 's',  /* a file that did not grow */
-	SINK_CUT = 'c',    /* a file that has shrunk */
-	SINK_CLOSED = 'x', /* a file that the job's user cannot read */
+	SINK_FILE = 'f',   /* standard error was a file; only this sink has saved lines */
+	SINK_STILL = 's',  /* standard error was a file that did not grow during the run */
+	SINK_CUT = 'c',    /* standard error was a file that shrank during the run */
+	SINK_CLOSED = 'x', /* standard error was a file that the job's user cannot read */
 	SINK_PIPE = 'p',
 	SINK_TERMINAL = 't',
 	SINK_NULL = 'n',
@@ -28,22 +29,27 @@ enum sink {
 
 struct kept {
 	uint64_t token;
-	int64_t start_ms; /* since 1970; a mount with a new log repeats the tokens */
+	/* When the run began, in ms since 1970. The token alone does not identify the run: a mount with a new log repeats
+	 * tokens. */
+	int64_t start_ms;
 	enum sink sink;
-	char file[KEPT_FILE];  /* "" if it has no name */
-	char lines[KEPT_TEXT]; /* each ends with a newline */
+	char file[KEPT_FILE];  /* the path of the run's standard error; "" if it has none */
+	char lines[KEPT_TEXT]; /* the run's last lines of output, each with its newline */
 };
 
-/* Replaces the caller's file for this name. It does nothing without a home folder that is the caller's own and writable. */
+/* Saves a failed run's output in the caller's cache file for the lock `name`, and replaces any earlier output. Does nothing
+ * unless the home folder is the caller's own and writable. */
 void kept_write(const struct kept *kept, const struct mount *mount, const char *name);
 
-/* Returns the text of that file, which the caller frees, or NULL. */
+/* Returns the contents of the caller's cache file with the saved output for the lock `name`, or NULL. The caller frees
+ * them. */
 char *kept_read(const struct mount *mount, const char *name);
 
-/* Parses that text. Returns false if it is not whole. The strings are not safe to print. */
+/* Parses a text from kept_read() into `kept`. Returns false if the text is incomplete. The parsed strings are not safe to
+ * print. */
 bool kept_parse(struct kept *kept, const char *text);
 
-/* Removes that file. */
+/* Removes the caller's cache file with the saved output for the lock `name`. */
 void kept_remove(const struct mount *mount, const char *name);
 
 #endif

@@ -13,18 +13,20 @@ struct mount;
 /* The roles of lokt(5), "Rights". Each may do all that those before it may. */
 enum role {
 	ROLE_STRANGER,
-	ROLE_UNKNOWN, /* a daemon before 0.6.0 does not say; it is neither an admin nor the owner */
-	ROLE_GUEST,   /* may take the lock, as everybody may without a declaration */
-	ROLE_MEMBER,  /* may also freeze it, and acknowledge its jobs */
-	ROLE_OWNER,   /* may also break its holds, and forget its jobs */
+	/* A daemon before 0.6.0 reports no role. The caller is neither an admin nor the declaration's owner. */
+	ROLE_UNKNOWN,
+	ROLE_GUEST,  /* may take the lock, as everybody may without a declaration */
+	ROLE_MEMBER, /* may take and freeze the lock, and acknowledge its jobs */
+	/* The declaration's owner. It has a member's rights, and may also break the lock's holds and forget its jobs. */
+	ROLE_OWNER,
 	ROLE_ADMIN,
 };
 
 /* What a user may do about a freeze. */
 enum freeze_right { FREEZE_OBEY, FREEZE_PASS, FREEZE_LIFT };
 
-/* Returns true for root, the mount's owner and members of admins=. In a read-only view, and with a daemon before 0.5.0, it
- * knows only the first two. */
+/* Returns true if the caller is an admin: root, the mount's owner, or a member of the Unix group in admins=. In a read-only
+ * view of the mount, and with a daemon before 0.5.0, it recognizes only root and the mount's owner. */
 bool rights_are_admins(const struct mount *mount, const struct caller *caller);
 
 /* Returns the caller's role for a name or path, given the "declared" of its status or NULL. */
@@ -34,8 +36,9 @@ enum role rights_role(
 /* Returns true if the daemon says that the caller may not take a name. The argument is the member "declared" of its status. */
 bool rights_lack(const cJSON *declared);
 
-/* Returns the caller's right about one of the freezes in the status of a name. For a freeze of status.json, and with a daemon
- * before 0.6.0, it knows only the right of the freeze's user and of admins. */
+/* Returns whether the caller may lift `freeze`, may pass it, or must obey it. The daemon reports that in the status of a
+ * name. For a freeze from status.json, and with a daemon before 0.6.0, the answer is FREEZE_LIFT for admins and the
+ * freeze's own user, and otherwise FREEZE_OBEY. */
 enum freeze_right rights_to_freeze(
 	const struct caller *caller, enum role role, const cJSON *freeze);
 

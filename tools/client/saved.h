@@ -1,4 +1,5 @@
-/* A log as people save it: editors, Windows and other tools add bytes around the lines, or rewrite them. */
+/* Helps to read a saved copy of the log. Editors, Windows and other tools add bytes around its lines, or rewrite the
+ * lines. */
 #ifndef TOOLS_SAVED_H
 #define TOOLS_SAVED_H
 

@@ -6,49 +6,55 @@
 #include <stdbool.h>
 
 #define SETUP_UNIT "loktfs@"
-#define SETUP_STATES "/var/lib/lokt/"      /* has the state directory of each instance */
-#define SETUP_POINT "/mnt/lokt"            /* where root mounts by default */
-#define SETUP_OWN_POINT "/.local/mnt/lokt" /* the same for other users, in their home */
+/* The folder that has the state directory of each instance of the systemd unit loktfs@. */
+#define SETUP_STATES "/var/lib/lokt/"
+#define SETUP_POINT "/mnt/lokt" /* root's default mount point */
+/* The default mount point of users other than root, relative to their home folder. */
+#define SETUP_OWN_POINT "/.local/mnt/lokt"
 
-/* In the order in which they count. */
+/* The ways in which a mount can be set up. If several apply, the first after SETUP_NONE wins. */
 enum setup_kind {
 	SETUP_NONE,
-	SETUP_ENABLED, /* an instance that is enabled or running */
+	SETUP_ENABLED, /* an instance of the unit loktfs@ is enabled or running */
 	SETUP_FSTAB,
 	SETUP_NOTED,  /* root has run lokt mount, and not lokt unmount */
-	SETUP_EDITED, /* an instance that only has a drop-in */
-	SETUP_STATE,  /* only a state directory with an instance's name */
+	SETUP_EDITED, /* an instance of the unit loktfs@ has a drop-in file, and nothing more */
+	SETUP_STATE,  /* only the state directory of an instance of loktfs@ exists */
 };
 
 struct setup {
 	enum setup_kind kind;
-	char path[PATH_MAX];  /* what was asked for, made absolute; "": anything */
+	char path[PATH_MAX];  /* the path that the search was for, made absolute; "": any mount */
 	char point[PATH_MAX]; /* the mount point that was found */
-	char word[PATH_MAX];  /* the instance, such as loktfs@mnt-lokt, or the line's mount point */
-	bool at_boot;         /* SETUP_FSTAB: the line lacks noauto */
-	bool needs_root;      /* to start it */
+	/* The unit's instance, such as loktfs@mnt-lokt, or for SETUP_FSTAB the mount point as /etc/fstab spells it. */
+	char word[PATH_MAX];
+	bool at_boot;    /* SETUP_FSTAB: the line lacks noauto */
+	bool needs_root; /* only root can start the mount */
 };
 
 /* Finds the set-up of the mount at or above `path`, or with NULL of any mount. Returns setup::kind. */
 enum setup_kind setup_find(struct setup *setup, const char *path);
 
-/* Finds the set-up that this user's commands should use. The remains of a system's mount, SETUP_EDITED and SETUP_STATE, do not
- * count once a user has a note of their own. Returns setup::kind. */
+/* Finds the set-up of the mount that this user's commands should use, and returns its kind. SETUP_EDITED and SETUP_STATE
+ * are only the remains of a system's mount. They are ignored once setup_note() or setup_note_end() has recorded a choice of
+ * this user. */
 enum setup_kind setup_find_default(struct setup *setup);
 
 /* Returns true if an enabled instance or a line of /etc/fstab mounts at `point` at each boot. */
 bool setup_is_at_boot(const char *point);
 
-/* Returns true if root's note has `point`, which means that root has started that mount with lokt mount. */
+/* Returns true if root has started the mount at `point` with lokt mount, as setup_note() has recorded. */
 bool setup_is_noted(const char *point);
 
-/* Notes that this user's commands use the mount at `point`, so that lokt mount returns there. */
+/* Records in a file that this user's commands use the mount at `point`, so that the next lokt mount mounts there again. */
 void setup_note(const char *point);
 
-/* Notes that a mount has ended on purpose, unless another is the noted one. */
+/* Records that the mount at `point` was ended on purpose. Does nothing if setup_note() has recorded another mount as in
+ * use. */
 void setup_note_end(const char *point);
 
-/* Writes the mount point of that set-up, or else this user's noted or usual one. Returns false if that needs a home and there is none. */
+/* Writes the default mount point: that of setup_find_default(), or else the one that setup_note() has recorded for this
+ * user, or else the usual one. Returns false if the path would lie in the home folder, and the user has none. */
 bool setup_default_point(char point[PATH_MAX]);
 
 /* Returns true if systemd has booted this machine. */

@@ -1,5 +1,5 @@
-/* See stems.h. The stems that begin a name also begin the last stem that does not sort after the name. So a search finds that
- * one, and follows the links to ever shorter stems. */
+/* See stems.h. The stems are sorted. Every stem that is a prefix of a name is also a prefix of the last stem that does not
+ * sort after the name. So a binary search finds that last stem, and then follows the links to ever shorter stems. */
 #include "stems.h"
 
 #include <stdlib.h>

@@ -9,16 +9,17 @@
 
 #include <cjson/cJSON.h>
 
-/* It begins as zeros. Without stems_make(), every item is a candidate. */
+/* An index of declarations or freezes by their names. It must start as zeros. Until stems_make() builds it, a search
+ * returns every item as a candidate. */
 struct stems {
-	struct stem *all; /* sorted; owned */
+	struct stem *all; /* the index's entries, sorted; stems_finish() frees them */
 	size_t count;
 };
 
-/* A step of a search. */
+/* An iterator over the declarations or freezes that may apply to a name. */
 struct candidate {
-	const cJSON *item;       /* NULL: the end */
-	const struct stem *stem; /* NULL without an index */
+	const cJSON *item; /* the current declaration or freeze; NULL at the end of the search */
+	const struct stem *stem; /* the item's entry in the index; NULL without an index */
 };
 
 /* Indexes the elements of an array from `first` on, which may be NULL. Without memory it makes no index. */
@@ -27,7 +28,8 @@ void stems_make(struct stems *stems, const cJSON *first);
 /* Frees the index. */
 void stems_finish(struct stems *stems);
 
-/* Returns the first candidate for a name or a prefix. `first` is that of stems_make(). */
+/* Starts a search for the declarations or freezes that may apply to a name or prefix, and returns the first candidate.
+ * `first` is the first element of their array, as passed to stems_make(). */
 struct candidate candidate_first(const struct stems *stems, const cJSON *first, const char *name);
 
 /* Returns the candidate after this one. */

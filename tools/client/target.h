@@ -12,9 +12,11 @@ struct args;
 
 struct target {
 	struct mount mount;
-	char name[SPELLING_ROOM]; /* of the lock; see spelling.h */
-	char link[SPELLING_ROOM]; /* of the symbolic link in the mount that led there; "": none */
-	char path[PATH_MAX];      /* absolute, of a file that need not exist; "": it is a NAME */
+	char name[SPELLING_ROOM]; /* the lock's name; a path is spelt as in base/spelling.h */
+	/* The name of the symbolic link in the mount through which the user's path led to the locked file; "": none. */
+	char link[SPELLING_ROOM];
+	/* The absolute path of the locked file, which need not exist; "" if the user gave a NAME. */
+	char path[PATH_MAX];
 };
 
 /* The sentence about paths in a command's help. */
@@ -26,23 +28,28 @@ struct target {
 int target_find(struct target *target, const char *text, bool (*accept)(const char *name),
 	const char *where);
 
-/* Does the same for the only operand of a command. */
+/* Calls target_find() for a command's only operand, and refuses any other number of operands. Returns CODE_OK, or the exit
+ * code after a message. */
 int target_settle(struct target *target, const struct args *args, bool (*accept)(const char *name),
 	const char *where);
 
-/* What an operand stands for where only names are taken. */
+/* What the user probably meant by an operand, in a command that takes only lock names. */
 enum target_kind {
-	TARGET_NONE, /* it is a name or a group already, or no name can replace it */
-	TARGET_TEXT, /* a text such as a branch */
-	TARGET_LOCK, /* a path such as locks/NAME; mount::root is its mount, or "" for the usual one */
-	TARGET_FILE,    /* a file in run/ or files/, which no name excludes */
-	TARGET_FOREIGN, /* a file outside of Lokt; all its paths lead to one name, except hard links */
+	/* The operand is already a valid name or group of locks (a+b), or no name can replace it. */
+	TARGET_NONE,
+	TARGET_TEXT, /* the operand is free text, such as the name of a git branch */
+	/* The operand is a path such as locks/NAME. target::mount has the root of its mount, or "" for the usual mount. */
+	TARGET_LOCK,
+	/* The operand is a file in run/ or files/. A lock on a name does not exclude the locks on that file. */
+	TARGET_FILE,
+	/* The operand is a file outside any lokt mount. All paths to that file yield the same name, except hard links. */
+	TARGET_FOREIGN,
 };
 
 /* Finds a name to advise for `text`, and prints nothing. Unless it returns TARGET_NONE, target::name is valid for guard. */
 enum target_kind target_guess(struct target *target, const char *text);
 
-/* For commands that take no path. If `text` is one, says what to use instead and returns true. */
+/* For commands that take no path: if `text` is a path, prints what to use instead and returns true. */
 bool target_redirect(const char *command, const char *text, const char *where);
 
 /* Returns mount_status() of the target. For a path it adds "removed", the locks on removed files that had this path, and

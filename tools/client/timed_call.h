@@ -10,7 +10,7 @@
  * caller frees, or NULL with that errno. It is ETIMEDOUT after TIMED_CALL_MS. */
 char *timed_call(char *(*act)(const void *data), const void *data);
 
-/* Does the same with a limit of `ms`. */
+/* Runs `act` in another process and returns its text, as timed_call() does, but gives up with ETIMEDOUT after `ms`. */
 char *timed_call_for(int ms, char *(*act)(const void *data), const void *data);
 
 /* Kills a process that uses the mount. Waits only a moment for its end, because it may be stuck in the kernel. */

@@ -1,5 +1,5 @@
-/* See vacancy.h. An orphan whose process the daemon cannot see looks like a vacant hold, but does not end. So the wait has a
- * limit, and is skipped unless the daemon has just started. */
+/* See vacancy.h. An orphan whose process the daemon cannot see looks like a vacant hold, but does not end. So the wait for
+ * vacant holds has a time limit, and is skipped unless the daemon has just started. */
 #include "vacancy.h"
 
 #include <stdlib.h>

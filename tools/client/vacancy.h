@@ -5,8 +5,9 @@
 
 struct mount;
 
-/* Waits until one name, or the mount (NULL), has no vacant hold. Call this before the holders decide an exit code. It leaves
- * any error for the caller's own read of the status. */
+/* Waits briefly until a restarted daemon has dropped the holds of jobs that have already ended, at `name` or with NULL at
+ * all names. Call this before the holders decide an exit code. It reports no errors; the caller's own read of the status
+ * does that. */
 void vacancies_await(const struct mount *mount, const char *name);
 
 #endif

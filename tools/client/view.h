@@ -11,57 +11,64 @@
 
 /* A holder, a waiter, a lost lock, or the user in an event or a cooldown. */
 struct party {
-	const cJSON *json; /* NULL: there is none */
-	const char *owner; /* the label */
-	const char *host;  /* only in a cluster */
+	/* The JSON of this holder, waiter or event; NULL: there is no such party. */
+	const cJSON *json;
+	const char *owner; /* the owner label */
+	const char *host;  /* the host's name in a cluster; "" on a single host */
 	const char *mode, *reason;
 	const char *call; /* "flock" or "fcntl" for a lock on a file */
-	int64_t uid;      /* -1: not known */
-	int64_t pid;      /* of the process that has the hold now, or waits; 0: not known */
-	int64_t token;    /* 0: none */
-	int64_t position; /* of a waiter, from 1; 0 for any other */
+	int64_t uid;      /* the user's id; -1: not known */
+	int64_t pid;      /* the process that has the hold now, or that waits; 0: not known */
+	int64_t token;    /* the token of the grant; 0: none */
+	int64_t position; /* a waiter's place in the queue, from 1; 0 if it is no waiter */
 	int64_t slots, take;
-	int64_t age_ms, left_ms, waited_ms; /* -1: none */
-	bool lease;     /* it is a lease that is granted, and so has no process */
+	/* The age of the hold, the time until it expires, and the time spent waiting. Each is -1 if it does not apply. */
+	int64_t age_ms, left_ms, waited_ms;
+	bool lease;     /* the party is a granted lease, and so has no process */
 	bool inherited; /* `pid` is not the process that acquired the hold */
-	bool dead;      /* the process that acquired it has ended */
+	bool dead;      /* the process that acquired the hold has ended */
 	bool shared, orphan;
 };
 
 struct freeze_view {
-	const cJSON *json; /* NULL: there is none */
-	const char *name;  /* a name, a path, a prefix or @all */
+	const cJSON *json; /* the freeze's JSON; NULL: there is no freeze */
+	const char *name;  /* what is frozen: a name, a path, a prefix or @all */
 	const char *owner, *label, *reason;
 	int64_t uid;
-	int64_t left_ms; /* every view takes the time until the thaw from here; -1: none */
-	bool wide;       /* it is on a prefix or @all */
-	bool spares;     /* a team has set it, so it skips the names of other teams */
+	/* The time until the freeze ends; -1: none. All output takes that time from this member. */
+	int64_t left_ms;
+	bool wide;   /* the freeze is on a prefix or @all */
+	bool spares; /* a team has set the freeze, so it skips the names of other teams */
 };
 
 struct lock_view {
-	const cJSON *json;                /* NULL: the name is not in use */
-	const cJSON *cooldown, *declared; /* NULL: none */
+	const cJSON *json; /* the lock's status; NULL: the name is not in use */
+	/* The lock's cooldown, and the declaration that governs the lock. Each is NULL if there is none. */
+	const cJSON *cooldown, *declared;
 	const char *name, *state;
-	struct party holder;       /* the first */
-	struct freeze_view freeze; /* the one that ends last */
-	const cJSON *next;         /* the first of the waiters `ahead`; NULL: none */
+	struct party holder;       /* the lock's first holder */
+	struct freeze_view freeze; /* of the freezes on the lock, the one that ends last */
+	const cJSON *next;         /* the first waiter that `ahead` counts; NULL: none */
 	int holders, waiters;
-	int ahead; /* the waiters that go before a newcomer; not those that wait out a cooldown */
-	int lost;  /* locks that were lost with the host's session, and are not unlocked yet */
-	int64_t used; /* slots */
+	/* The number of waiters that go before a new request. Waiters that wait out a cooldown do not count. */
+	int ahead;
+	/* The number of locks that were lost with the host's session, and that their holders have not unlocked yet. */
+	int lost;
+	int64_t used; /* the number of slots in use */
 	bool removed; /* the lock is on a file that was removed */
 };
 
-/* Reads an item of a status, or an event. `item` may be NULL. */
+/* Converts the JSON of a holder, a waiter, another item of a status, or an event. `item` may be NULL. */
 struct party party_of(const cJSON *item);
 
-/* Reads a freeze, which may be NULL. */
+/* Converts the JSON of a freeze. `freeze` may be NULL. */
 struct freeze_view freeze_of(const cJSON *freeze);
 
 /* Reads status/NAME.json or one of the "locks" of status.json. `status` may be NULL. */
 struct lock_view lock_of(const cJSON *status);
 
-/* Returns how many wait for a lock of status.json. A group counts at its first name only, so that a sum counts each job once. */
+/* Returns the number of waiters at one lock of status.json. A waiter for a group of locks (a+b) counts only at the group's
+ * first name, so that a sum over all locks counts each job once. */
 size_t waiters_once(const cJSON *lock);
 
 #endif

@@ -1,4 +1,4 @@
-/* Waits for a lock and tells the user why. */
+/* Takes a lock, and tells the user what is in the way while the request waits. */
 #ifndef TOOLS_ACQUIRE_H
 #define TOOLS_ACQUIRE_H
 
@@ -53,24 +53,27 @@ struct request;
 			.release = 5, .single = true                                               \
 	}
 
-/* Returns CODE_OK, or CODE_USAGE after a message if the flags of a request make no sense together. The request must
- * have its names. This decides whether it adapts to a declared size. */
+/* Checks that the flags of a request make sense together. Returns CODE_OK, or CODE_USAGE after a message. request::names
+ * must be set. Also sets request::adapts, which lets the request adopt a declared number of slots. */
 int acquire_check(const struct args *args, struct request *request);
 
-/* Looks up the declared size where the first request needs it: with --take, or if it `reenters`. Any other request learns the
- * size from its refusal. `code` is the result of the search for the mount. Returns it, or another code after a message. */
+/* Gives the request its declared number of slots, if that is needed before the first attempt: with --take, or if
+ * `reenters`. Any other request learns the number when it is refused. `code` is the exit code of the search for the mount.
+ * Returns `code`, or another exit code after a message. */
 int acquire_size(const struct mount *mount, struct request *request, bool reenters, int code);
 
-/* Takes the hold if the mount is a single host's and nobody uses the names. That needs none of the preparations for a wait.
- * Returns as acquire_hold(), or EAGAIN if that function is to be called; the log then has no trace of this one. */
+/* The fast path of acquire_hold(), without the preparations for a wait. Takes the hold if the mount is a single host and
+ * nobody uses the names. Returns 0 or an errno. EAGAIN means that the caller must use acquire_hold(); this attempt then
+ * leaves no trace in the log. */
 int acquire_idle(struct hold *hold, const struct mount *mount, struct request *request);
 
 /* Takes the hold that `request` asks for. If that takes longer than a second, reports once what is in the way, unless
- * `quiet`. After a restart of the daemon it asks again, with the rest of the timeout in `request`. It does the same with a declared size. Returns 0 or an errno
- * of lokt(5), or EXDEV if another log has taken the mount's place. */
+ * `quiet`. It repeats the request after a restart of the daemon, and to adopt a declared number of slots. `request` then
+ * has the rest of the timeout. Returns 0, an errno of lokt(5), or EXDEV if the mount has come back with another log. */
 int acquire_hold(struct hold *hold, const struct mount *mount, struct request *request, bool quiet);
 
-/* Does the same for a lease. With DEED_HOLD the report has the advice for `lokt guard`. */
+/* Takes the lease that `request` asks for. It waits, reports and returns as acquire_hold() does. If `deed` is DEED_HOLD,
+ * the report of what is in the way has the advice for `lokt guard`. */
 int acquire_lease(struct lease *lease, const struct mount *mount, struct request *request,
 	enum deed deed, bool quiet);
 

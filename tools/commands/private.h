@@ -13,13 +13,14 @@ struct request;
 
 enum private_state {
 	PRIVATE_FREE,
-	PRIVATE_UNREAD, /* a private mount is dead or hangs, and no other has a name in use */
+	/* A private mount is dead or hangs, and none of the names is in use on the other private mounts. */
+	PRIVATE_UNREAD,
 	PRIVATE_HELD,
 };
 
-/* Checks the request's names on each private mount that yields to `system`. For PRIVATE_HELD it writes the sentence that names
- * the holder. An ancestor's hold does not count, and with `under_lease` neither does the lease of the request's label.
- * The first PRIVATE_UNREAD comes with a warning. */
+/* Checks whether the request's names are in use on any private mount of the caller that is passed over for `system`. For
+ * PRIVATE_HELD it writes a sentence that names the holder. A hold of an ancestor process does not count. With
+ * `under_lease`, neither does the lease with the request's owner label. The first PRIVATE_UNREAD prints a warning. */
 enum private_state private_look(char text[PRIVATE_TEXT], const struct mount *system,
 	const struct request *request, bool under_lease);
 

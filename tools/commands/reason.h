@@ -1,4 +1,5 @@
-/* --reason of `lokt guard` and `lokt lock`. The reason follows the grant, and no failure of it ends the hold. */
+/* --reason of `lokt guard` and `lokt lock`. The reason is sent after the grant, and a failure to send it never ends the
+ * hold. */
 #ifndef TOOLS_REASON_H
 #define TOOLS_REASON_H
 
@@ -8,7 +9,7 @@
 struct hold;
 struct mount;
 
-/* `value` is a const char *. */
+/* Defines the flag --reason. `value` points to the const char * that gets the flag's text. */
 #define FLAG_REASON(value)                                                                         \
 	{                                                                                          \
 		FLAG("reason", FLAG_TEXT, value, "TEXT", "why you hold it, for others to see"),    \
@@ -19,9 +20,9 @@ struct mount;
 struct grant {
 	const struct mount *mount;
 	const char *names;
-	const struct hold *hold; /* NULL for a lease */
-	const char *label;       /* of a lease */
-	int64_t ttl_ms;          /* 0: none */
+	const struct hold *hold; /* the granted hold; NULL for a lease */
+	const char *label;       /* the lease's owner label; unused for a hold */
+	int64_t ttl_ms;          /* the grant's time to live; 0: none */
 };
 
 /* Gives a grant its reason, unless `text` is NULL or blank. Warns if it cuts the text or fails. It waits for the mount only

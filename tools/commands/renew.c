@@ -1,4 +1,4 @@
-/* lokt renew: a lease of one's own, or the hold that this runs under, lasts longer. */
+/* lokt renew: extends the caller's lease, or the hold under which the command runs. */
 #include "base/commands.h"
 
 #include <errno.h>

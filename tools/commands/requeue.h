@@ -1,5 +1,6 @@
-/* Decides whether a waiter of `lokt guard` or `lokt lock` asks again, after a pause or a restart of the daemon has ended its
- * request, or with the size of a declared pool. A command that finds no daemon at its start waits for one in the same way. */
+/* Decides whether `lokt guard` or `lokt lock` repeats its request for a lock. It does so after a pause or a restart of the
+ * daemon has ended the request, and to adopt the size of a declared pool. A command that finds no daemon at its start waits
+ * for the daemon in the same way. */
 #ifndef TOOLS_REQUEUE_H
 #define TOOLS_REQUEUE_H
 
@@ -18,22 +19,24 @@ struct requeue {
 	bool quiet;
 
 	/* The rest is private. Times are milliseconds of CLOCK_MONOTONIC. */
-	bool waits;                 /* the request has a place in a queue */
-	struct interrupter timer;   /* ends a request that was repeated with its whole timeout */
-	int64_t began_ms, asked_ms; /* the first request, and the last */
-	int64_t timeout_ms;         /* of the first request, or the mount's default */
-	int64_t outage_ms;          /* since when the daemon is away; 0: it is not */
+	bool waits; /* the request has a place in a queue */
+	/* Interrupts a repeated request at the original deadline, since that request is sent with the whole timeout
+	 * again. */
+	struct interrupter timer;
+	int64_t began_ms, asked_ms; /* when the first request was sent, and the latest one */
+	int64_t timeout_ms;         /* the first request's timeout, or the mount's default */
+	int64_t outage_ms;          /* when the daemon's outage began; 0: no outage */
 	struct bookmark bookmark;   /* the end of the log before the first request */
-	char cluster[64];           /* its id, or "" */
+	char cluster[64];           /* the id of the mount's cluster; "" on a single host */
 };
 
 /* Finds the mount for a request, as mount_find() does, and refuses a re-export. If the mount is missing or dead but can be
  * expected, waits up to a minute for it, and shortens the request's timeout. Returns CODE_OK, or CODE_ERROR after a message. */
 int requeue_find_mount(struct mount *mount, const char *flag, struct request *request, bool quiet);
 
-/* If `mount` was preferred to a private mount of the caller, treats the names that are in use there as held: see private.h.
- * With `waits` it waits for their release, and shortens the request's timeout. Returns CODE_OK, or else CODE_HELD or CODE_ERROR
- * after a message, which `quiet` omits for CODE_HELD. */
+/* If `mount` was preferred to a private mount of the caller, treats the names that are in use on the private mount as held;
+ * see private.h. With `waits` it waits for their release, and shortens the request's timeout. Returns CODE_OK, or after a
+ * message CODE_HELD or CODE_ERROR. `quiet` omits the message for CODE_HELD. */
 int requeue_heed_private(const struct mount *mount, struct request *request, bool waits,
 	bool under_lease, bool quiet);
 
@@ -45,8 +48,8 @@ void requeue_begin(struct requeue *requeue);
  * reach this function for a request that waits. */
 bool requeue_wanted(struct requeue *requeue, int *err);
 
-/* Changes a request that got EINVAL: it adopts a declared size, or drops `ignore` for an old daemon, which has no freeze with a
- * label. Returns true if the request is to be made again. */
+/* Adjusts a request that failed with EINVAL. Either the request adopts the declared number of slots, or it loses
+ * request::ignore, if the daemon is too old to have freeze labels. Returns true if the request is to be made again. */
 bool requeue_amend(const struct mount *mount, struct request *request);
 
 #endif

@@ -7,7 +7,8 @@
 
 struct args;
 
-/* The flag of the commands that read the history. `value` is a const char *. If that is set, call since_take(). */
+/* Defines the flag --since. `value` points to the const char * that gets the flag's text. If the flag was given, call
+ * since_take(). */
 #define FLAG_SINCE(value)                                                                          \
 	{                                                                                          \
 		FLAG("since", FLAG_TEXT, value, "WHEN",                                            \
@@ -19,10 +20,12 @@ struct args;
  * `--since 10m ago`. `where` is --mount. Returns false after a message if it is no moment. */
 bool since_take(struct args *args, const char *where, int64_t *ms);
 
-/* Does the same for --within, as in `--within 1 day`. `*ms` has the duration of its first word, and gets that of all. */
+/* Parses the value of --within as a duration, and removes the operands that continue it, as in `--within 1 day`. On entry
+ * `*ms` is the duration of the first word, and on return that of all words. Returns false after a message if the duration
+ * is invalid. */
 bool within_take(struct args *args, const char *where, int64_t *ms);
 
-/* Says on standard error that the log has no events of `name`, in all or else since a time. */
+/* Says on standard error that the log has no events of `name`. With `since` the message adds "since that time". */
 void since_say_none(const char *name, bool since);
 
 #endif

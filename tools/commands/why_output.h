@@ -7,8 +7,9 @@
 struct mount;
 struct reasons;
 
-/* Prints that for the last run of each watched job of a name. `records` is jobs.json, or NULL. It removes the caller's kept
- * lines if they are of an earlier run. */
+/* For each watched job of the name in `reasons` whose last run did not succeed, prints that run's last lines of output, or
+ * where to find them. `records` is jobs.json, or NULL. Also removes the caller's saved output (client/kept.h) if it is from
+ * an earlier run. */
 void why_output_print(
 	const struct mount *mount, const struct reasons *reasons, const cJSON *records);
 

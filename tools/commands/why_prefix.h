@@ -6,7 +6,8 @@
 
 struct mount;
 
-/* Prints that. Returns the exit code, which is CODE_HELD if one of the names is held or frozen. */
+/* Prints the freezes, the declaration and the names in use for `pattern`, a prefix or @all. Returns the exit code, which is
+ * CODE_HELD if one of the names is held or frozen. */
 int prefix_explain(const struct mount *mount, const char *pattern, bool json);
 
 #endif

@@ -1,5 +1,5 @@
-/* When a job can run again after its last run. A cooldown does not know the --retry of the next request, so the time depends
- * on who asks. */
+/* Computes when a job in a cooldown can run again. A request with --retry may pass a cooldown sooner, so the answer depends
+ * on the request. */
 #ifndef TOOLS_COOLDOWN_H
 #define TOOLS_COOLDOWN_H
 
@@ -11,12 +11,13 @@
 struct mount;
 struct request;
 
-/* Adds "next_run_ms" to each cooldown in a status, of one name or of all. That is the time until `request` can pass it. With
- * NULL it is that of the first waiter with --retry, and is left out if there is none. The mount is read only for the status of
- * one name, and only if a retry may pass. */
+/* Adds "next_run_ms" to each cooldown in a status, of one name or of all. It is the time until `request` can pass the
+ * cooldown. If `request` is NULL, it is the shortest such time among the waiters with --retry, and is left out if there are
+ * none. The mount is read only for the status of one name, and only if a retry may pass. */
 void next_runs_note(const struct mount *mount, cJSON *status, const struct request *request);
 
-/* Returns that time, or else the time until the cooldown ends, or -1 for NULL. */
+/* Returns the time until the next run: the cooldown's "next_run_ms" from next_runs_note(), or else the time until the
+ * cooldown ends. Returns -1 if `cooldown` is NULL. */
 int64_t cooldown_next_ms(const cJSON *cooldown);
 
 /* Returns true if the last run of a cooldown has not succeeded, or not yet. */

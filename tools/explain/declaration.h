@@ -9,7 +9,8 @@ struct mount;
 /* Adds the "description" to the declaration in a name's status, if it has one. */
 void declaration_note(const struct mount *mount, cJSON *status);
 
-/* Prints who may take the name of such a status, its terms and its description. Prints nothing unless it is declared. */
+/* Prints the declaration in a name's status: who may take the name, its slots and overdue time, and the description that
+ * declaration_note() has added. Prints nothing if the name is not declared. */
 void declaration_print(const cJSON *status, const char *indent);
 
 #endif

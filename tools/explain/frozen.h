@@ -6,7 +6,7 @@
 
 #include <cjson/cJSON.h>
 
-/* Returns "frozen by ada under the label holidays". */
+/* Returns who has set a freeze, and its freeze label if it has one: "frozen by ada under the label holidays". */
 const char *freeze_by_text(const cJSON *item);
 
 /* Returns "frozen by ada (new disks), thaws in 7 s". With `scope` it says so if a prefix or the whole mount is frozen. */

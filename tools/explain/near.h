@@ -7,11 +7,12 @@
 
 struct mount;
 
-/* A set of known names. It begins as zeros. It takes a few thousand from each source, so that a large mount costs no more. */
+/* A set of lock names from which to suggest the right spelling. It must start as zeros. It takes only a few thousand names
+ * from each source, such as the log or a folder, so that the cost on a large mount is bounded. */
 struct known {
 	void *tree; /* for tsearch(3); it owns the names */
 	size_t count;
-	bool listed; /* it has those of the mount's folders */
+	bool listed; /* the names in the mount's jobs/ and locks/ have been added */
 };
 
 void known_finish(struct known *known);
@@ -26,7 +27,8 @@ const char *known_nearest(const struct known *known, const char *name);
  * is in use, frozen, in a cooldown or a remembered job. */
 void known_near_say(struct known *known, const struct mount *mount, const char *name);
 
-/* Does the same with the names of the mount alone. */
+/* Suggests the name in the mount's jobs/ or locks/ that is spelt almost like the unknown `name`. This is known_near_say()
+ * with a fresh set. */
 void near_say(const struct mount *mount, const char *name);
 
 #endif

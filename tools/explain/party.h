@@ -4,10 +4,11 @@
 
 #include "client/view.h"
 
-/* Returns the label, or "ada [label root]" if that is another user's name. */
+/* Returns the party's owner label. If the label is another user's name, the real user comes first: "ada [label root]". */
 const char *who_text(const struct party *party);
 
-/* Returns who_text() for a table or an event on a terminal. In a pipe it returns the label, which scripts read. */
+/* Returns the party's name for a table or an event: who_text() on a terminal, and in a pipe the plain owner label, which
+ * scripts read. */
 const char *who_cell(const struct party *party);
 
 /* Returns " on web1" in a cluster. */
@@ -16,10 +17,12 @@ const char *host_text(const struct party *party);
 /* Returns "pid 4123", "lease" or what is known in their place, and in a cluster the host. */
 const char *process_text(const struct party *party);
 
-/* Returns the names of a group, joined by '+'. For an event, a freeze or a lost lock it may be a single name. */
+/* Returns the lock names of an item of the status or the log: a group of locks joined by '+'. An event, a freeze or a lost
+ * lock may have a single name instead. */
 const char *names_text(const cJSON *item);
 
-/* Returns the numbers of the slots at `name`, or at all names for NULL, with ranges: "0,1" or "0-5,7". */
+/* Returns the numbers of the slots that a holder has in the pool `name`, or in all its pools if `name` is NULL: "0,1" or
+ * "0-5,7". */
 const char *numbers_text(const struct party *party, const char *name);
 
 /* Returns "slot 3", "slots 0-5,7", or "200 slots" if they have no numbers. */

@@ -4,8 +4,8 @@
 
 #include <cjson/cJSON.h>
 
-/* Names the declarations of `jobs` that the freeze spares, except those whose names it spared in `before`. Both are
- * jobs.json, and `before` may be NULL. */
+/* Prints a warning for each declaration in `jobs` whose names `freeze` skips because another team governs them. It leaves
+ * out those that the freeze already skipped in `before`. Both are jobs.json, and `before` may be NULL. */
 void spared_say(const cJSON *freeze, const cJSON *jobs, const cJSON *before);
 
 #endif

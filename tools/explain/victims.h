@@ -17,17 +17,21 @@ void victims_add(struct family *victims, const cJSON *holder, const char *name);
 /* Writes "pid 12 (make all), pid 13 (cc x.c) and 4 more", and frees the list. Returns false if it is empty. */
 bool victims_spell(char out[VICTIMS_TEXT], struct family *victims);
 
-/* Does both for one holder. */
+/* Writes the list of processes that end if this holder of the lock `name` is broken, in the format of victims_spell().
+ * Returns false if there are none. */
 bool victims_name(char out[VICTIMS_TEXT], const cJSON *holder, const char *name);
 
 /* The processes that run under a lease by guard --under-lease. Each text is as from victims_spell(), or "". */
 struct lease_job {
-	char killed[VICTIMS_TEXT]; /* these end with the lease */
-	char warned[VICTIMS_TEXT]; /* these continue without it, under --on-lost warn */
-	bool inherits; /* a killed one has the lease's descriptor, so its guard lacks --close */
+	char killed[VICTIMS_TEXT]; /* the processes that are killed when the lease ends */
+	/* The processes under --on-lost warn, which keep running when the lease ends. */
+	char warned[VICTIMS_TEXT];
+	/* True if a process in `killed` has inherited the lease's descriptor, which means that its guard ran without
+	 * --close. */
+	bool inherits;
 };
 
-/* Finds them for a holder of the lock `name` that is a lease. */
+/* Fills in `job` with the processes that run under a lease. `lease` is one of the holders of the lock `name`. */
 void lease_job_find(struct lease_job *job, const cJSON *lease, const char *name);
 
 #endif

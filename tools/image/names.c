@@ -1,5 +1,5 @@
-/* Where a static program looks up names. glibc would load the modules that the container's nsswitch.conf lists, and those
- * belong to another glibc. It has the files and DNS built in. */
+/* Makes a static program look up users, groups, services and hosts only in files and DNS, which glibc has built in.
+ * Otherwise glibc would load the modules that the container's nsswitch.conf lists, and those belong to another glibc. */
 #include <nss.h>
 
 static void sources_choose(void) __attribute__((constructor));

@@ -10,13 +10,13 @@
 
 struct mount;
 
-#define DESCRIPTION_MAX 1024 /* bytes */
+#define DESCRIPTION_MAX 1024 /* the longest description of a declaration, in bytes */
 
 struct declared_file {
-	char name[NAME_MAX + 1]; /* of the file, if the mount has it; else "" */
+	char name[NAME_MAX + 1]; /* the file's name in declared/; "" if the mount lacks the file */
 	struct terms terms;
 	uint32_t uid, gid, mode;
-	size_t len; /* of the description, which may have any bytes */
+	size_t len; /* the length of `description` in bytes; the description may have any bytes */
 	char description[DESCRIPTION_MAX];
 };
 
@@ -29,8 +29,9 @@ const cJSON *declared_named(const cJSON *jobs, const char *pattern);
 /* Returns true if two files declare the same, however their names spell the terms. */
 bool declared_equal(const struct declared_file *a, const struct declared_file *b);
 
-/* Changes the file `old` into `new`, or with NULL creates it. No step admits a user whom both exclude, or excludes one whom both
- * admit. Returns an exit code, after a message unless that is CODE_OK. */
+/* Changes the declaration `old` into `new`, or creates `new` if `old` is NULL. The change takes several steps. No step
+ * admits a user whom both versions exclude, or excludes a user whom both admit. Returns CODE_OK, or another exit code after
+ * a message. */
 int declared_put(const struct mount *mount, int dir, const struct declared_file *old,
 	const struct declared_file *new);
 

@@ -12,11 +12,12 @@ struct mount;
 /* Prints the declaration of a name or prefix, or with NULL all. */
 void declared_print(const struct mount *mount, const cJSON *jobs, const char *pattern, bool json);
 
-/* Names the recent users whom a change has shut out, and what they still hold. Also names what it takes out of a freeze. */
+/* After a change of declarations, prints the recent users who have lost the right to a name, and what they still hold. Also
+ * prints the names that a freeze no longer reaches. `before` and `after` are jobs.json around the change. */
 void losers_say(const struct mount *mount, const cJSON *before, const cJSON *after);
 
-/* Prints the steps that drain each lock whose users block the change to the size `slots`. `slots` is 0 if the size is to come
- * from a wider declaration. */
+/* Prints how to drain each lock of `pattern` whose holders or waiters prevent its resize to `slots` slots. `slots` is 0 if
+ * the new size is to come from a wider declaration. */
 void resize_say(const struct mount *mount, const char *pattern, uint32_t slots);
 
 #endif

@@ -1,4 +1,5 @@
-/* A cluster: this host's session, the members of etcd, and the other hosts. The daemon has asked etcd already. */
+/* The checks of lokt doctor for a cluster: this host's session, the members of etcd, and the other hosts. They use the
+ * answers that the daemon already has from etcd. */
 #include "doctor.h"
 
 #include <inttypes.h>

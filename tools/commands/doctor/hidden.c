@@ -1,4 +1,5 @@
-/* The directory below the mount: a job that ran before the mount took its lock there, and holds none that counts. */
+/* Checks the directory that the mount covers. A job that started before the mount existed has opened a plain file there in
+ * place of its lock, and so excludes nobody. */
 #include "doctor.h"
 
 #include <ctype.h>

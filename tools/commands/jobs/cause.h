@@ -5,27 +5,29 @@
 #include "rows.h"
 
 enum cause_kind {
-	CAUSE_CLOCK,   /* its time began to run in the future */
-	CAUSE_RUNNING, /* it has the lock */
+	/* The clock is wrong: the job's last success or its watch is dated in the future. */
+	CAUSE_CLOCK,
+	CAUSE_RUNNING, /* a run of the job still holds the lock */
 	CAUSE_FROZEN,
 	CAUSE_WAITING,
-	CAUSE_SKIPPED, /* it was refused */
-	CAUSE_UNTOLD,  /* it still starts, but reports no outcome */
-	CAUSE_FAILING, /* it still starts, but fails */
+	CAUSE_SKIPPED, /* the job's last request for its lock was refused */
+	CAUSE_UNTOLD,  /* the job still starts, but reports no outcome */
+	CAUSE_FAILING, /* the job still starts, but fails */
 	CAUSE_COOLDOWN,
-	CAUSE_NOT_STARTED, /* it has stopped asking for its lock */
+	CAUSE_NOT_STARTED, /* the job has stopped asking for its lock */
 };
 
 struct cause {
 	enum cause_kind kind;
-	const char *word; /* for programs: "not-started" */
-	const char *text; /* for people; a string of base/str.h */
+	const char *word; /* the cause as one word for programs, such as "not-started" */
+	const char *text; /* the cause in words for people; a string of base/str.h */
 };
 
-/* Returns the first of the causes above that applies to an overdue job. */
+/* Returns why a job is overdue: the first cause that applies, in the order of enum cause_kind. */
 struct cause cause_find(const struct job_row *row);
 
-/* Returns true if a moment lies in the future by more than the time of the row's watch. */
+/* Returns true if the row's job is watched, and `ms` (since 1970) lies in the future by more than the watch's overdue
+ * time. */
 bool moment_is_ahead(const struct job_row *row, int64_t ms);
 
 #endif

@@ -6,8 +6,8 @@
 #include <stdint.h>
 
 struct job_change {
-	bool ack;    /* false: forget */
-	int64_t uid; /* of --user, or RECORDS_ANY_USER */
+	bool ack;    /* true for --ack, false for --forget */
+	int64_t uid; /* the user that --user names, or RECORDS_ANY_USER */
 };
 
 /* Changes the records of `count` valid names, and says whose they were. `where` is --mount. Returns the exit code. */

@@ -14,7 +14,8 @@ const char *since_text(const struct job_row *row, int64_t ms);
 /* Returns a time that is left, as `lokt status` and `lokt top` show it: "1h59m". */
 const char *left_text(int64_t ms);
 
-/* Returns the first of the lock's "holders" or "waiters" that is of the job's user. A declared watch is of all users. */
+/* Returns the first holder or waiter of the row's lock that belongs to the job's user. `key` is "holders" or "waiters". For
+ * a declared watch, any user counts. */
 struct party own_party(const struct job_row *row, const char *key);
 
 /* Returns "running 2m", if a run of a watched job is the only holder. */
@@ -23,7 +24,7 @@ const char *running_clause(const struct job_row *row);
 /* Returns "ada for 2m", "3 share it" or "2 of 4 slots". With `obstacle` the holders are in the way of the row's job. */
 const char *holders_clause(const struct job_row *row, bool obstacle);
 
-/* Returns "2 wait". */
+/* Returns the number of the lock's waiters as a clause, such as "2 wait", or "" if nobody waits. */
 const char *waiters_clause(const struct job_row *row);
 
 /* Returns "frozen for 2d4h more: holidays". With `blame` it names the freeze's owner. */
@@ -44,7 +45,8 @@ const char *overlap_clause(const struct job_row *row);
 /* Returns "skipped 2h ago: it was held", if the job was refused and no run has ended since. */
 const char *skip_clause(const struct job_row *row);
 
-/* Returns true if the job was last refused for its right or its size. The next request will be refused too. */
+/* Returns true if the job's last refusal was for a missing right or a wrong number of slots. Its next request will then be
+ * refused too. */
 bool refusal_lasts(const struct job_row *row);
 
 #endif

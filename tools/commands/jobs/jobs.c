@@ -1,4 +1,4 @@
-/* lokt jobs: whether all is well. Here: the command line, which rows are shown, and the exit code. */
+/* lokt jobs: shows whether the jobs are healthy. This file has the command line, the choice of rows, and the exit code. */
 #include "base/commands.h"
 
 #include <errno.h>

@@ -5,13 +5,14 @@
 #include "rows.h"
 #include "sample.h"
 
-/* Prints nothing if there are no rows. */
+/* Prints the rows as a table, or nothing if there are no rows. Returns false if memory runs out. */
 bool job_rows_print(const struct job_rows *rows);
 
 /* Adds the rows to an object, as an array. */
 bool job_rows_add_json(cJSON *object, const char *key, const struct job_rows *rows);
 
-/* `more` is the number of rows that only --all shows. */
+/* Prints the board as one JSON object. `more` is the number of rows that only --all shows. Returns false if memory runs
+ * out. */
 bool job_rows_print_json(const struct job_rows *rows, const struct sample *sample, size_t more);
 
 #endif

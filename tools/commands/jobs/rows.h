@@ -1,5 +1,7 @@
-/* The rows of the board, from jobs.json and status.json. Start reading the command here. This file decides which rows there
- * are and how each job stands, words.h has their texts (from clauses.h and cause.h), and jobs.c prints them. Neither of the first two uses the mount. */
+/* The rows of the board of `lokt jobs`, made from jobs.json and status.json. Start reading the command here.
+ *
+ * This module decides which rows there are, and how healthy each job is. words.h makes their texts, from clauses.h and
+ * cause.h. Neither this module nor words.h uses the mount. jobs.c prints the rows through print.h. */
 #ifndef TOOLS_JOBS_ROWS_H
 #define TOOLS_JOBS_ROWS_H
 
@@ -15,34 +17,41 @@
 enum health {
 	HEALTH_OVERDUE, /* watched, and too long without a success; its last run may have failed too */
 	HEALTH_FAILED,  /* a run has failed since the last success */
-	HEALTH_EXCUSED, /* overdue during a freeze that excuses it */
+	HEALTH_EXCUSED, /* the job is overdue, but a freeze excuses that */
 	HEALTH_OK,      /* the last run succeeded */
-	HEALTH_UNTOLD,  /* the last run had no exit code, or one of guard since the last success */
-	HEALTH_NEW,     /* watched, and no run has ended yet */
-	HEALTH_NONE,    /* the name has no record */
+	/* The last run ended without an exit code. For a watched job, any such run of `lokt guard` since the last success
+	 * counts. */
+	HEALTH_UNTOLD,
+	HEALTH_NEW,  /* watched, and no run has ended yet */
+	HEALTH_NONE, /* the name has no record */
 };
 
-/* A row of the board. Each watch has one, and so has each name without a watch. It points into jobs.json and the status. */
+/* A row of the board of `lokt jobs`. Each watch has a row, and so has each name without a watch. The row's pointers lead
+ * into jobs.json and the status. */
 struct job_row {
 	const char *name;
-	const cJSON *record;   /* of the watch, or else of the user who ran last; NULL: none */
+	/* The job's record in jobs.json: the record with the watch, or else that of the user who ran last. NULL: none. */
+	const cJSON *record;
 	const cJSON *declared; /* the declaration that governs the name; NULL: none */
-	const cJSON *watch;    /* of the record; NULL: the job is not watched */
-	const cJSON *last;     /* its last run; NULL: none */
-	struct lock_view lock; /* a name that is not in use has only a freeze */
-	const cJSON *acked;    /* the acknowledgement in force; NULL: none */
-	const char *runs;      /* oldest first: s succeeded, f failed, u had no exit code */
-	int64_t success_ms;    /* when the last success ended, since 1970; 0: never */
-	int64_t ended_ms;      /* when the last run ended; 0: never */
-	int64_t now_ms;        /* the mount's time */
+	const cJSON *watch;    /* the record's object "watch"; NULL: the job is not watched */
+	const cJSON *last;     /* the job's last run, from its record; NULL: none */
+	/* The status of the job's lock. If the name is not in use, only lock_view::freeze is set. */
+	struct lock_view lock;
+	const cJSON *acked; /* the acknowledgement in force; NULL: none */
+	/* A letter for each recent run, oldest first: s succeeded, f failed, u had no exit code. */
+	const char *runs;
+	int64_t success_ms; /* when the last success ended, since 1970; 0: never */
+	int64_t ended_ms;   /* when the last run ended, since 1970; 0: never */
+	int64_t now_ms;     /* the current time by the mount's clock, since 1970 */
 	enum health health;
 	bool trouble;
 	bool ambiguous; /* other users have records of this name too */
 };
 
 struct job_rows {
-	struct job_row *
-		all; /* trouble first, then other failures and acknowledged jobs; each part by name */
+	/* The rows. Jobs in trouble come first, then other failed and acknowledged jobs, then the rest. Each part is sorted
+	 * by name, but among the jobs in trouble the overdue ones go first. */
+	struct job_row *all;
 	size_t count;
 	struct policy policy;
 	cJSON *freezes; /* an array of the board's freezes on a prefix or @all, or NULL; owned */

@@ -12,9 +12,10 @@
 struct sample {
 	cJSON *status, *records; /* status.json and jobs.json; owned */
 	char point[PATH_MAX];    /* where the mount is */
-	bool current;            /* false: this host is cut off, and shows its last state */
-	bool refuses;            /* the mount is current, but grants no lock */
-	char said[SAMPLE_SAID];  /* the messages of sample_take(), as one line */
+	/* The files are up to date. If false, this host is cut off from its cluster and shows its last state. */
+	bool current;
+	bool refuses;           /* the mount is current, but grants no lock */
+	char said[SAMPLE_SAID]; /* the messages of sample_take(), as one line */
 };
 
 /* Finds the mount (`where`: --mount) and reads it. Returns false, after a message, if the mount is down, stuck, loading or

@@ -8,24 +8,25 @@ struct advice;
 struct mount;
 struct reasons;
 
-/* It begins as zeros. */
+/* The jobs in trouble, with the records that their rows point into. The struct must start as zeros. */
 struct trouble {
 	cJSON *records; /* jobs.json; owned; NULL if the daemon has none */
 	struct job_rows rows;
 };
 
-/* Makes the rows of the jobs in trouble whose name `passes`, or none without memory. `status` is that of the mount or of one
- * name. Call it again before the rows are used after a change of `status` or of the records. */
+/* Fills trouble::rows with the jobs in trouble for which passes(name, filter) is true. There are no rows if memory runs
+ * out. `status` is that of the mount or of one name. After a change of `status` or trouble::records, call it again before
+ * using the rows. */
 void trouble_find(struct trouble *trouble, const cJSON *status,
 	bool (*passes)(const char *name, const char *filter), const char *filter);
 
 void trouble_finish(struct trouble *trouble);
 
-/* Prints a sentence about each job, and its watch below that. */
+/* Prints a sentence about each job in trouble, and below it a line with how often its watch expects a success. */
 void trouble_print(const struct trouble *trouble);
 
-/* Adds the commands that show the runs of these jobs of one name, that acknowledge them, and that end the watch of one
- * that no longer starts. */
+/* Adds commands to `advice` for the jobs in trouble, which must all have the same name. The commands show the runs,
+ * acknowledge the trouble, and end the watch of a job that no longer starts. */
 void trouble_advise(const struct trouble *trouble, struct advice *advice,
 	const struct reasons *reasons, const struct mount *mount);
 

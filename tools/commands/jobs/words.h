@@ -6,17 +6,21 @@
 #include "rows.h"
 
 struct job_words {
-	const char *title;   /* "backup", or "backup (root)" */
-	const char *state;   /* "overdue 3h", "failed", "acked", "ok" */
-	const char *last_ok; /* "29h ago", "never", or "-" without a record */
-	const char *now;     /* why it is overdue, or else how it failed and who uses the name */
-	const char *cause;   /* why it is overdue, as one word for programs; NULL if it is not */
+	const char *title; /* the column JOB: "backup", or with the user "backup (root)" */
+	const char *state; /* the column STATE: "overdue 3h", "failed", "acked", "ok" */
+	/* The column LAST OK, the age of the last success: "29h ago", "never", or "-" if the job has no record. */
+	const char *last_ok;
+	/* The column NOW: why the job is overdue, or else how it failed and who uses its lock. */
+	const char *now;
+	/* Why the job is overdue, as one word for programs; NULL if it is not overdue. */
+	const char *cause;
 };
 
 /* Returns the texts of a row's columns. */
 struct job_words job_words_of(const struct job_row *row);
 
-/* Returns a mark for each of the last `most` of job_row::runs. Without `utf8` the marks are ASCII. */
+/* Returns the column RUNS: a symbol for each of the last `most` letters of `runs`, which is a job_row::runs. Without `utf8`
+ * the symbols are ASCII. */
 const char *job_runs_text(const char *runs, size_t most, bool utf8);
 
 /* Returns a sentence about a job in trouble: "backup is overdue by 2d: never started". */

@@ -1,4 +1,5 @@
-/* The operand of lokt mount, which creates a missing folder and so must not take a stray word for one. */
+/* Checks the operand DIR of lokt mount. The command creates a missing folder, so it must not mistake a stray word for a
+ * folder. */
 #ifndef TOOLS_OPERAND_H
 #define TOOLS_OPERAND_H
 

@@ -1,5 +1,5 @@
-/* The table of lokt stats. See report.h. Its columns stand one blank apart, and those that end a group have a further
- * place, which is blank or has a '+'. */
+/* The table of lokt stats. See report.h. Its columns stand one blank apart. The last column of a set, such as MAX, is one
+ * character wider. That character is a blank, or a '+' if the longest wait or hold has not ended. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,12 +1,13 @@
-/* The holds whose end has not been read. A line of the log does not repeat what earlier lines have said about its hold. */
+/* Tracks the holds whose end has not been read from the log yet. That is needed because a line of the log does not repeat
+ * what earlier lines have said about its hold. */
 #ifndef TOOLS_STATS_HOLDS_H
 #define TOOLS_STATS_HOLDS_H
 
 #include "run.h"
 
-/* Initialize it with zeros. */
+/* The set of holds whose end has not been read from the log yet. Initialize it with zeros. */
 struct holds {
-	void *tree; /* for tsearch(3) */
+	void *tree; /* the root of a tsearch(3) tree of the holds, ordered by token */
 };
 
 /* Notes a run from the log or the status, and adds what is known of its hold: run::lost, run::counted, run::lingered and an

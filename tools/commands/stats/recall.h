@@ -1,4 +1,5 @@
-/* What the daemon's records know about the runs of one name. lokt last asks them where the log has lost its answer. */
+/* Summarizes the daemon's job records (jobs.json) for one name. `lokt last` falls back on them when the log no longer has
+ * the answer. */
 #ifndef TOOLS_STATS_RECALL_H
 #define TOOLS_STATS_RECALL_H
 
@@ -6,17 +7,22 @@
 
 #include "run.h"
 
-#define RECALL_ANYBODY (-1) /* for the runs of all users */
+#define RECALL_ANYBODY (-1) /* the `uid` for recall_make() that selects the runs of all users */
 
-/* Times are milliseconds since 1970, and 0 stands for none. */
+/* What jobs.json knows about the runs of one name. Times are milliseconds since 1970, and 0 stands for none. */
 struct recall {
 	struct run last;    /* the run that ended last; its token is 0 if there is none */
 	int64_t success_ms; /* when the last success ended */
-	int64_t untold_ms;  /* no run without an outcome has ended after this */
-	int64_t whole_ms;   /* the records lack no success after this; INT64_MAX without a record */
+	/* An upper bound for the end of the last run without an outcome; 0 if no such run is known since the last
+	 * success. */
+	int64_t untold_ms;
+	/* The time from which on the records are complete, so that they miss no success. INT64_MAX if the name has no
+	 * record. */
+	int64_t whole_ms;
 };
 
-/* Sums up the records of `name` in jobs.json: that of the user `uid`, or all. `cluster`: a run has a host. */
+/* Fills in `recall` from the records of `name` in jobs.json: from the record of the user `uid`, or with RECALL_ANYBODY from
+ * all. `cluster` is true on a cluster's mount, where the last run also gets its host. */
 void recall_make(
 	struct recall *recall, const cJSON *records, const char *name, int64_t uid, bool cluster);
 

@@ -17,8 +17,11 @@ struct coverage {
 	uint64_t gaps;
 	/* Times of the first line, and of the first line after the last gap. */
 	int64_t first_ms, complete_ms;
-	int64_t loss_ms; /* of the last line that reports damage or a restore, which the records share */
-	bool broken; /* the last line was unreadable or is missing, so a next line follows a gap */
+	/* The time of the last log line that reports damage or a restore, or 0. Such a loss affects the records in
+	 * jobs.json too. */
+	int64_t loss_ms;
+	/* True if the log's last line so far was unreadable or is missing. Any next line then counts as following a gap. */
+	bool broken;
 };
 
 struct stats_query {
@@ -33,7 +36,8 @@ struct stats_query {
 	int64_t now_ms;
 	struct coverage coverage;
 	struct tally tally;
-	struct recent_runs recent; /* filled in only if `target` names one lock */
+	/* The lock's latest runs, for its timeline. It is filled in only if `target` names one lock. */
+	struct recent_runs recent;
 };
 
 /* Reads status.json and the log, and fills in the query's output members, which must start as zeros. Returns 0 or an

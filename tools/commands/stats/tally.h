@@ -20,13 +20,16 @@ extern const char *const tally_reasons[TALLY_REASONS];
 
 struct figures {
 	uint64_t grants, refusals;
-	uint64_t failed, lost;           /* as run_failed(), and those among them with run::lost */
+	/* The number of runs for which run_failed() is true, and how many of those lost their hold (run::lost). */
+	uint64_t failed, lost;
 	uint64_t refused[TALLY_REASONS]; /* refusals by reason, in the order of tally_reasons */
 	uint64_t ended[RUN_ENDS];
 	struct histogram wait, hold;
-	struct histogram all_waits; /* as `wait`, with those that timed out */
-	struct run before; /* what `last` was until its grant, in case that is given back */
-	struct run last;   /* the most recently granted run; its token is 0 if there is none */
+	/* The durations of all waits. Unlike `wait`, it includes the waits that timed out. */
+	struct histogram all_waits;
+	/* The run that was granted before `last`. It becomes `last` again if that grant is given back. */
+	struct run before;
+	struct run last; /* the most recently granted run; its token is 0 if there is none */
 };
 
 struct tally_row {

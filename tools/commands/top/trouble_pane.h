@@ -4,10 +4,11 @@
 
 struct top;
 
-/* Returns how many of `room` lines it takes: none if all is well, and at most half unless the names need fewer. */
+/* Returns the height of the pane of jobs in trouble, out of `room` lines. It is 0 if no job is in trouble. It is at most
+ * half of `room`, unless the list of locks needs less than the other half. */
 int trouble_pane_lines(const struct top *top, int room);
 
-/* Draws it on that many lines from `y` on. */
+/* Draws the pane of jobs in trouble, `lines` high, from screen row `y` down. */
 void trouble_pane_draw(const struct top *top, int y, int lines);
 
 #endif

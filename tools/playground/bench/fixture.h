@@ -1,4 +1,5 @@
-/* The items that a run uses. Their ids are fixed, so a run takes over those that another left. */
+/* The items that a benchmark run works on. Their ids are fixed, so a run reuses any items that an earlier run left
+ * behind. */
 #ifndef PLAYGROUND_BENCH_FIXTURE_H
 #define PLAYGROUND_BENCH_FIXTURE_H
 

@@ -1,4 +1,4 @@
-/* The settings of a run. */
+/* The settings of a benchmark run. */
 #ifndef PLAYGROUND_BENCH_PLAN_H
 #define PLAYGROUND_BENCH_PLAN_H
 

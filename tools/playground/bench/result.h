@@ -1,4 +1,4 @@
-/* The figures of a run, as JSON and as text. */
+/* The figures of a benchmark run, as JSON and as text. */
 #ifndef PLAYGROUND_BENCH_RESULT_H
 #define PLAYGROUND_BENCH_RESULT_H
 

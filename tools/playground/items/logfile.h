@@ -1,5 +1,5 @@
-/* The files of a log on the mount: `log.jsonl`, and those that follow it by seals. Functions that
- * return an int return 0 or an errno. */
+/* The files on the mount that make up a log of items. The first is `log.jsonl`. A seal is a line that ends a file and names
+ * the next file. Functions that return an int return 0 or an errno. */
 #ifndef ITEMS_LOGFILE_H
 #define ITEMS_LOGFILE_H
 

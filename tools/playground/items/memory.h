@@ -1,5 +1,5 @@
-/* A node that skipped a line for lack of memory would disagree with the other nodes. It crashes
- * instead, and reads the logs again when it is restarted. */
+/* Aborts the process when an allocation fails. A node that skipped a log line for lack of memory would disagree with the
+ * other nodes. So it crashes instead, and reads the logs again when it is restarted. */
 #ifndef ITEMS_MEMORY_H
 #define ITEMS_MEMORY_H
 

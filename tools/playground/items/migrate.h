@@ -1,4 +1,4 @@
-/* The first log of a playground. It gets the items of version 0.1.0, which had 16 logs. */
+/* Creates a playground's first log of items, and copies into it any items from the 16 logs of version 0.1.0. */
 #ifndef ITEMS_MIGRATE_H
 #define ITEMS_MIGRATE_H
 

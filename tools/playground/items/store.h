@@ -1,5 +1,5 @@
-/* The log on the mount, and the table that follows it. Any thread may call a function that
- * returns an int. It reads the new lines of the log first, and returns 0 or the errno of the mount. */
+/* The store of items: the log on the mount, and the table in memory that is built from it. Any thread may call the
+ * functions that return an int. Each of them first reads the log's new lines, and returns 0 or the mount's errno. */
 #ifndef ITEMS_STORE_H
 #define ITEMS_STORE_H
 

@@ -1,4 +1,4 @@
-/* The API of the cluster: its status, the stream of that, and the faults that users can cause. */
+/* The HTTP API of the cluster: its status, a stream of status updates, and the faults that users can inject. */
 #include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>

@@ -1,4 +1,5 @@
-/* Keeps the processes of one node as the board orders them. Only its supervisor calls this. */
+/* Starts and stops the processes of one node, following the orders in the shared file of board.h. Only the node's
+ * supervisor calls these functions. */
 #ifndef PLAYGROUND_NODES_NODE_H
 #define PLAYGROUND_NODES_NODE_H
 

@@ -1,4 +1,5 @@
-/* A node's security figures. They are on the board, so each node can show those of all. */
+/* A node's security figures. They are in the shared file of nodes/board.h, so each node can show the figures of all
+ * nodes. */
 #ifndef PLAYGROUND_SECURITY_REPORT_H
 #define PLAYGROUND_SECURITY_REPORT_H
 

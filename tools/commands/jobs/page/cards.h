@@ -1,4 +1,5 @@
-/* The jobs in trouble as cards: the words of the table, and the holders, waiters and freezes in full. */
+/* Prints a card on the web page for each job in trouble. A card has the texts of the job's row, and lists its holders,
+ * waiters and freezes. */
 #ifndef TOOLS_PAGE_CARDS_H
 #define TOOLS_PAGE_CARDS_H
 
@@ -7,7 +8,8 @@
 
 struct cards {
 	struct markup *markup;
-	const struct job_rows *rows; /* their declarations may have a member "description" */
+	/* The board's rows. The declaration of a row may have an added member "description". */
+	const struct job_rows *rows;
 	bool brief; /* cut the descriptions and the lists, to keep the page small */
 };
 

@@ -5,8 +5,8 @@
 #include "lanes.h"
 #include "markup.h"
 
-/* Prints the table, without its timeline if `lanes` is NULL. A lane whose paths need more than `lane_bytes` merges
- * neighbouring columns, down to one. */
+/* Prints the page's table of jobs, without the timeline if `lanes` is NULL. If the SVG paths of a job's lane need more than
+ * `lane_bytes`, the lane is drawn coarser: neighbouring columns are merged, down to a single column. */
 void chart_put(struct markup *markup, const struct job_rows *rows, const struct lanes *lanes,
 	size_t lane_bytes);
 

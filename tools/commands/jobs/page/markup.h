@@ -21,7 +21,7 @@ extern const struct named_text markup_parts[];
 /* Prints a part. `slots` has a text of any bytes for each of its slots, and may be NULL if it has none. */
 void markup_put(struct markup *markup, const char *part, const struct named_text *slots);
 
-/* Does the same with the slots as arguments: MARKUP(markup, "notice", {"text", why}). */
+/* Prints a part of page.html like markup_put(), with the slots as arguments: MARKUP(markup, "notice", {"text", why}). */
 #define MARKUP(markup, part, ...)                                                                  \
 	markup_put(markup, part, (const struct named_text[]){__VA_ARGS__, {NULL, NULL}})
 
@@ -30,7 +30,7 @@ struct numeral {
 	char text[24];
 };
 
-/* Returns it in decimal digits. */
+/* Returns `number` in decimal digits, as the text for a slot. */
 struct numeral numeral_of(size_t number);
 
 #endif

@@ -9,9 +9,10 @@
 #include "commands/jobs/sample.h"
 
 struct page {
-	const char *where;           /* --mount */
-	const struct sample *sample; /* without records if the mount is down */
-	const struct job_rows *rows; /* those to show */
+	const char *where; /* --mount */
+	/* The mount's status and job records; it has no records if the mount is down. */
+	const struct sample *sample;
+	const struct job_rows *rows; /* the rows that the page shows */
 	size_t more;                 /* the number of rows that only --all shows */
 	const int64_t *since_ms;     /* where the timeline begins, since 1970; NULL: the default */
 };

@@ -6,7 +6,8 @@
 
 #include "markup.h"
 
-/* Prints `part` for up to eight round local times between two moments, which are in ms since 1970. */
+/* Prints the ticks of the time axis: the template `part` of page.html, once for each of up to eight round local times.
+ * `from_ms` and `to_ms` are the ends of the axis, in ms since 1970. */
 void ticks_put(struct markup *markup, const char *part, int64_t from_ms, int64_t to_ms);
 
 #endif

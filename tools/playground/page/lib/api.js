@@ -1,4 +1,4 @@
-// Requests to the node that the feed follows.
+// Sends API requests to the current node, which is the one that the worker in feed.js follows.
 import { cluster, on } from './live.js';
 import { originOf } from './nodes.js';
 import { inView, later } from './screen.js';

@@ -1,4 +1,4 @@
-// The tab's end of the feed: the cluster's status, and subscriptions for the panels.
+// Connects this tab to the worker in feed.js. It has the cluster's status, and subscriptions for the panels.
 /** @import { Status, Topics } from './types.js' */
 
 const bus = new EventTarget();

@@ -1,4 +1,4 @@
-// The security panel: each guard with its figures and its test, and the permissions of the roles.
+// The security panel: each protection with its figures and its test, and the permissions of the roles.
 import { onClick } from '../lib/action.js';
 import { get, poll, post, request } from '../lib/api.js';
 import { find, make, show } from '../lib/dom.js';
