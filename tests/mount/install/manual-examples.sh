@@ -31,7 +31,7 @@ check "the backup ran under its lock" grep -qw backup backup.saw
 
 example ./report.sh
 example 'jobs --trouble'
-same "what it prints while all is well" "" "$(<said)"
+same "what it prints while all jobs are healthy" "" "$(<said)"
 echo 'exit 1' >>report.sh
 example ./report.sh 1
 example 'jobs --trouble' 2
