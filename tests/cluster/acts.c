@@ -1,4 +1,5 @@
-/* What processes do. See process.h. */
+/* The basic actions of simulated processes, such as release, renew and break, and the random choice of the next action.
+ * See process.h. */
 #include <stdio.h>
 
 #include "process.h"

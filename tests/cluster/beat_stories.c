@@ -1,4 +1,5 @@
-/* The rules 38 to 41, about hosts that are no elders and live by beats. See story.h. */
+/* Tests of rules 38 to 41 in fs/cluster/README.md: all but the three oldest hosts keep their sessions alive with beats,
+ * which are writes outside the log. See story.h. */
 #include <stdlib.h>
 
 #include "core/state/node.h"

@@ -1,4 +1,4 @@
-/* Rules 49 to 51: a cooldown skips no run that is due. See story.h. */
+/* Tests of rules 49 to 51 in fs/cluster/README.md: a cooldown does not make a job skip a run that is due. See story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"
 

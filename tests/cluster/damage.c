@@ -1,5 +1,6 @@
-/* Feeds a schedule's batches to machines again, some of them damaged, and loads damaged checkpoints. No input may crash a
- * machine. Whatever the batches were, a machine from a checkpoint must continue like the one that wrote it. */
+/* Replays the batches of a simulated run into fresh state machines, damages some of the batches, and loads damaged
+ * checkpoints. No input may crash a state machine. Whatever the batches were, a state machine that is loaded from a
+ * checkpoint must continue like the one that wrote the checkpoint. */
 #include <stdlib.h>
 
 #include "fs/cluster/machine/machine.h"

@@ -1,4 +1,4 @@
-/* Rule 62, about a restore that gives etcd a new id. See story.h. */
+/* Test of rule 62 in fs/cluster/README.md: a restore gives etcd a new cluster id. See story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"
 

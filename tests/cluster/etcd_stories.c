@@ -1,4 +1,5 @@
-/* The rules 32 to 34, about an etcd that refuses, is away, or is another one. See story.h. */
+/* Tests of rules 32 to 34 in fs/cluster/README.md: etcd refuses a large request, is unreachable, or is a different etcd.
+ * See story.h. */
 #include "story.h"
 
 static struct request *write_of(uint64_t file, size_t len)

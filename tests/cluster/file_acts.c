@@ -1,4 +1,4 @@
-/* What processes do to files. See process.h. */
+/* Actions of simulated processes on the files in files/ and run/. See process.h. */
 #include "core/rules/write.h"
 #include "core/state/node.h"
 #include "process.h"

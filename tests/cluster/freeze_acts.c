@@ -1,4 +1,5 @@
-/* What processes do with labels, prefixes, passes and reasons. See process.h. */
+/* Actions of simulated processes with freeze labels, frozen prefixes, the option `ignore` and holders' reasons. See
+ * process.h. */
 #include <stdio.h>
 
 #include "process.h"

@@ -1,4 +1,5 @@
-/* Memory that fails on demand and ends with its server. The linker sends all allocations here. See world.h. */
+/* The simulator's allocator. It makes allocations fail on demand, and frees a server's memory when that server ends. The
+ * linker redirects all allocations here. See world.h. */
 #include <stdlib.h>
 
 #include "world.h"

@@ -62,11 +62,12 @@ extern struct host {
 	/* Nonzero if this host can detect the last restore, because the restore lost batches that the host had applied. The
 	 * value is the combined hash of all batches that the host had applied by then. */
 	uint64_t witness;
-	bool leapt;        /* true once the host's CLOCK_BOOTTIME has jumped */
-	bool faulty;       /* true if a scenario has corrupted the host's state on purpose */
-	bool cloned;       /* true if a scenario gave the host a copy of another host's disk */
-	unsigned gaps;     /* number of gaps in the host's audit log */
-	uint64_t jobs_due; /* the count from which its records of jobs are checked again */
+	bool leapt;    /* true once the host's CLOCK_BOOTTIME has jumped */
+	bool faulty;   /* true if a scenario has corrupted the host's state on purpose */
+	bool cloned;   /* true if a scenario gave the host a copy of another host's disk */
+	unsigned gaps; /* number of gaps in the host's audit log */
+	/* Number of committed batches at which the judge next checks this host's job records. */
+	uint64_t jobs_due;
 	struct text said;
 } hosts[HOSTS_MAX];
 

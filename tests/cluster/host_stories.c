@@ -1,4 +1,5 @@
-/* The rules 30 and 31, about cloned machines and the time of day. See story.h. */
+/* Tests of rules 30 and 31 in fs/cluster/README.md: cloned computers, and the log's timestamps after an outage. See
+ * story.h. */
 #include <stdlib.h>
 
 #include "core/state/node.h"

@@ -1,4 +1,4 @@
-/* What processes do with the records of jobs. See process.h. */
+/* Actions of simulated processes on job records: watch, forget, acknowledge and report an outcome. See process.h. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* Sessions that live by beats. See judge.h. */
+/* Checks the hosts' session deadlines and beats (keep-alive writes outside the log). See judge.h. */
 #include <inttypes.h>
 #include <stdio.h>
 

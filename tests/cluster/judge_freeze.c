@@ -1,4 +1,4 @@
-/* Freezes, passes and reasons, according to the observer's lines. See judge.h. */
+/* Checks freezes, the option `ignore` and holders' reasons against the audit lines of `observer`. See judge.h. */
 #include "fs/cluster/machine/machine.h"
 #include "judge.h"
 

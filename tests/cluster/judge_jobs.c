@@ -1,4 +1,5 @@
-/* The records of jobs. The lines must say what the processes did, and each host must have their fold. See judge.h. */
+/* Checks the job records. The audit lines must match what the processes did, and each host's records must match the model
+ * that tests/sim/fold.h computes from those lines. See judge.h. */
 #include <limits.h>
 
 #include "core/view/jobs.h"

@@ -1,4 +1,5 @@
-/* The end of a run, when no fault is left and all processes have let go. See judge.h. */
+/* Checks the cluster at the end of a run, when all faults have ended and all processes have released their locks. See
+ * judge.h. */
 #include "core/state/node.h"
 #include "fs/cluster/machine/machine.h"
 #include "judge.h"

@@ -1,4 +1,5 @@
-/* Each checkpoint that the pointer names must load as the state that the observer had then. See judge.h. */
+/* Checks that each checkpoint which etcd's pointer key names loads as the state that `observer` had at that batch. See
+ * judge.h. */
 #include <inttypes.h>
 #include <stdio.h>
 

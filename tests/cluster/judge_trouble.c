@@ -1,4 +1,5 @@
-/* Marks, early outcomes and acknowledgements, according to the observer's lines. See judge.h. */
+/* Checks the `guard` mark on grants, outcomes reported before the release, and acknowledgements against the audit lines of
+ * `observer`. See judge.h. */
 #include <stdlib.h>
 
 #include "fs/cluster/machine/machine.h"

@@ -1,4 +1,5 @@
-/* Rule 61: freezes with labels and prefixes, passes, and the reasons of holds. h2 begins with version 4. See story.h. */
+/* Test of rule 61 in fs/cluster/README.md: freeze labels, frozen prefixes, the option `ignore`, and holders' reasons. The
+ * host h2 begins with protocol version 4. See story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"
 

@@ -1,4 +1,4 @@
-/* What processes do with leases, and with the words `every` and `latest`. See process.h. */
+/* Actions of simulated processes with leases, and with the options `every` and `latest`. See process.h. */
 #include <stdio.h>
 #include <stdlib.h>
 

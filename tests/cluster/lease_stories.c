@@ -1,4 +1,5 @@
-/* The rules from 23 on, which came with version 2. See story.h. */
+/* Tests of rules 23 to 29 in fs/cluster/README.md, which came with protocol version 2. They cover waiting leases, `latest`
+ * and catching up, among others. See story.h. */
 #include "core/rules/hosts.h"
 #include "fs/cluster/machine/machine.h"
 #include "story.h"

@@ -1,4 +1,5 @@
-/* Rules 56 and 57: a session and its holds last while a new server loads. See story.h. */
+/* Tests of rules 56 and 57 in fs/cluster/README.md: a session and its holds survive while a new server loads the cluster's
+ * state. See story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"
 

@@ -1,4 +1,4 @@
-/* The rules 47 and 48, about members of etcd that differ. See story.h. */
+/* Tests of rules 47 and 48 in fs/cluster/README.md: etcd's members have different logs or revisions. See story.h. */
 #include <inttypes.h>
 #include <stdio.h>
 

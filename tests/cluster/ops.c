@@ -1,4 +1,5 @@
-/* The callbacks of a server. It may pause or crash in each, before or after the effect. See host.h. */
+/* The callbacks that the cluster code makes into a simulated server. The server may pause or crash in each callback,
+ * before or after its effect. See host.h. */
 #include <stdlib.h>
 
 #include "judge.h"

@@ -1,7 +1,7 @@
 #!/usr/bin/env -S python3 -B
 """Plants faults in copies of the cluster's sources, and checks that the simulator catches each.
 
-    plant.py write OUT-DIRECTORY SOURCE…   writes the copies; LOKT_PLANT=<fault> wakes a fault in them
+    plant.py write OUT-DIRECTORY SOURCE…   writes the copies; LOKT_PLANT=<fault> enables that fault in them
     plant.py check PROGRAM [ARGUMENT…]     runs each fault with the story of its rule, or with these arguments
 
 Exit: 0 all are planted or caught · 1 one is not.

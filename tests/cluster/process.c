@@ -1,4 +1,4 @@
-/* A request's way through the kernel and the server. See process.h. */
+/* Carries the request of a simulated process through the kernel's queue to the server, and the answer back. See process.h. */
 #include "process.h"
 
 #include <stdlib.h>

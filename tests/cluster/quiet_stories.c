@@ -1,4 +1,5 @@
-/* The rules 42 and 43, about hosts that are no elders and stay quiet. See story.h. */
+/* Tests of rules 42 and 43 in fs/cluster/README.md: only the three oldest hosts answer a join, and the other hosts make no
+ * needless commits. See story.h. */
 #include "fs/cluster/checks/checks.h"
 #include "story.h"
 

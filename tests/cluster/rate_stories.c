@@ -1,4 +1,5 @@
-/* Rules 54 and 55: fewer commits for the same requests, and a compaction that spares other programs. See story.h. */
+/* Tests of rules 54 and 55 in fs/cluster/README.md: requests share commits, and a compaction leaves etcd's recent history
+ * for other programs. See story.h. */
 #include "story.h"
 
 #define MOMENT (MS / 10) /* a host reacts within it */

@@ -1,4 +1,5 @@
-/* Rule 59: the records of jobs. h2 begins with version 4. See story.h. */
+/* Test of rule 59 in fs/cluster/README.md: all hosts have the job records. The host h2 begins with protocol version 4. See
+ * story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"
 

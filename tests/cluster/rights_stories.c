@@ -1,4 +1,5 @@
-/* Rule 60: declarations, and what a host knows of its caller's rights. h2 begins with version 4. See story.h. */
+/* Test of rule 60 in fs/cluster/README.md: all hosts obey declarations, even a host whose knowledge of its caller's rights
+ * is out of date. The host h2 begins with protocol version 4. See story.h. */
 #include "core/state/declared.h"
 #include "core/state/job.h"
 #include "fs/cluster/machine/machine.h"

@@ -1,4 +1,5 @@
-/* The rules 45 and 46, about hosts that come and go, and about the files that they leave. See story.h. */
+/* Tests of rules 45 and 46 in fs/cluster/README.md: short-lived hosts such as CI runners, and the files that they leave.
+ * See story.h. */
 #include "core/state/node.h"
 #include "fs/cluster/machine/machine.h"
 #include "story.h"

@@ -1,4 +1,5 @@
-/* Thousands of hosts come and go. The batches go straight into one machine. Prints the CPU time of a runner. */
+/* Tests thousands of short-lived hosts, such as CI runners, that join and leave. Their batches go straight into one state
+ * machine. Prints the CPU time per runner. */
 #include <stdio.h>
 #include <time.h>
 

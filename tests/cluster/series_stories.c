@@ -1,4 +1,5 @@
-/* The rules from 35 on, about the series of checkpoints. The judge loads each one that is stored. See story.h. */
+/* Tests of rules 35 to 37 in fs/cluster/README.md: checkpoints that are stored as a series of deltas. The judge loads each
+ * stored checkpoint. See story.h. */
 #include <stdio.h>
 
 #include "core/state/node.h"

@@ -1,4 +1,4 @@
-/* Rule 44, about a slow etcd and a slow link. See story.h. */
+/* Test of rule 44 in fs/cluster/README.md: hosts back off when etcd or their link to it is slow. See story.h. */
 #include "story.h"
 
 #define CALLS(host, kind) net.hosts[host].calls[kind]

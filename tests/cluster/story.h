@@ -1,51 +1,58 @@
-/* The stories of the rules, and the words that they are told in. The judge watches them like any schedule. */
+/* The stories and their helper functions. A story is a scripted test of one numbered rule of fs/cluster/README.md. The
+ * judge checks a story as it checks a random run. */
 #ifndef TESTS_CLUSTER_STORY_H
 #define TESTS_CLUSTER_STORY_H
 
 #include "judge.h"
 #include "net.h"
 
-#define TTL (10 * SECOND) /* of sessions */
+#define TTL (10 * SECOND) /* TTL of the hosts' sessions */
 #define HOUR (3600 * SECOND)
 
 #define expect(condition) must(condition, "%s() expected %s", __func__, #condition)
 
-/* The stories of the rules 1 to 9, 10 to 18, 19 to 22, 23 to 29, 30 and 31, 32 to 34, and from 35 on. Each list ends with NULL. A story begins with three hosts that serve. */
+/* The stories (scripted tests) of the rules in fs/cluster/README.md. Each list ends with NULL, and each story begins with
+ * three serving hosts. The first seven lists cover rules 1 to 9, 10 to 18, 19 to 22, 23 to 29, 30 and 31, 32 to 34, and
+ * 35 to 37. */
 extern void (*const session_stories[])(void), (*const state_stories[])(void),
 	(*const operator_stories[])(void), (*const lease_stories[])(void),
 	(*const host_stories[])(void), (*const etcd_stories[])(void),
 	(*const series_stories[])(void);
-extern void (*const quiet_stories[])(void);    /* 42 and 43 */
-extern void (*const runner_stories[])(void);   /* 45 and 46 */
-extern void (*const member_stories[])(void);   /* 47 and 48 */
-extern void (*const slow_stories[])(void);     /* 44 */
-extern void (*const beat_stories[])(void);     /* 38 to 41 */
-extern void (*const cooldown_stories[])(void); /* 49 to 51 */
-extern void (*const job_stories[])(void);      /* 52 and 53 */
-extern void (*const rate_stories[])(void);     /* 54 and 55 */
-extern void (*const load_stories[])(void);     /* 56 and 57 */
-extern void (*const retry_stories[])(void);    /* 58 */
-extern void (*const record_stories[])(void);   /* 59 */
-extern void (*const rights_stories[])(void);   /* 60 */
-extern void (*const label_stories[])(void);    /* 61 */
-extern void (*const etcd_id_stories[])(void);  /* 62 */
-extern void (*const trouble_stories[])(void);  /* 63 */
+extern void (*const quiet_stories[])(void);    /* tests of rules 42 and 43 */
+extern void (*const runner_stories[])(void);   /* tests of rules 45 and 46 */
+extern void (*const member_stories[])(void);   /* tests of rules 47 and 48 */
+extern void (*const slow_stories[])(void);     /* test of rule 44 */
+extern void (*const beat_stories[])(void);     /* tests of rules 38 to 41 */
+extern void (*const cooldown_stories[])(void); /* tests of rules 49 to 51 */
+extern void (*const job_stories[])(void);      /* tests of rules 52 and 53 */
+extern void (*const rate_stories[])(void);     /* tests of rules 54 and 55 */
+extern void (*const load_stories[])(void);     /* tests of rules 56 and 57 */
+extern void (*const retry_stories[])(void);    /* test of rule 58 */
+extern void (*const record_stories[])(void);   /* test of rule 59 */
+extern void (*const rights_stories[])(void);   /* test of rule 60 */
+extern void (*const label_stories[])(void);    /* test of rule 61 */
+extern void (*const etcd_id_stories[])(void);  /* test of rule 62 */
+extern void (*const trouble_stories[])(void);  /* test of rule 63 */
 
 /* Returns a new process on a host. */
 struct process *on(int host);
 
-/* Wait for the answer to a request. It must be this error, or a success. */
+/* Waits for the answer to `request`, and checks that it is `err`. Returns `request`. */
 struct request *ends(struct request *request, enum err err);
+
+/* Waits for the answer to `request`, and checks that it is a success. Returns `request`. */
 struct request *succeeds(struct request *request);
 
-/* A new process gets a lock, or has to wait for it. */
+/* Has a new process on `host` take the lock `spec`, and waits for the grant. Returns the request. */
 struct request *holder(int host, const char *spec);
+
+/* Has a new process on `host` ask for the lock `spec`, and checks that it has to wait. Returns the request. */
 struct request *waiter(int host, const char *spec);
 
-/* Has a host commit so many batches. */
+/* Has `host` commit `count` batches, one after the other. */
 void beats(int host, int count);
 
-/* Has h0 commit until so many more checkpoints are stored. */
+/* Has host 0 commit batches until `count` more checkpoints are stored. */
 void checkpoints_pass(int count);
 
 /* Waits until the compaction that the last checkpoint asked for is done. */
@@ -54,16 +61,18 @@ void compaction_passes(void);
 /* Creates files/f. Returns its number. */
 uint64_t file_create(void);
 
-/* Creates or removes a file in declared/. Its mode lets a team take and freeze the name. */
+/* Asks to create or remove `file` in declared/, as `kind` says. The file's mode lets its Unix group take and freeze the
+ * name. Returns the request. */
 struct request *declared_change(enum record_kind kind, const char *file);
 
-/* Returns a process whose host has found that it is in that team, or that it is a stranger. */
+/* Returns a new unprivileged process on `host`. `member` says whether the host has found it to be in the Unix group of
+ * the files that declared_change() creates. */
 struct process *user_on(int host, bool member);
 
-/* Makes a host number its grants in its own way. */
+/* Corrupts the next token number in the state of `host`, so that its grants differ from those of the other hosts. */
 void corrupt(struct host *host);
 
-/* Has more hosts join, one after the other, until so many serve. */
+/* Adds hosts one at a time, until `count` hosts are serving. */
 void hosts_grow(int count);
 
 /* Waits until all hosts serve. */

@@ -1,4 +1,5 @@
-/* Rule 63: marks, early outcomes and acknowledgements. h2 begins with version 5. See story.h. */
+/* Test of rule 63 in fs/cluster/README.md: grants marked as those of `lokt guard`, outcomes reported before the release,
+ * and acknowledgements. The host h2 begins with protocol version 5. See story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"
 

@@ -1,4 +1,4 @@
-/* The simulated world: its true time, its dice and its memory. Each run is a process of its own, and begins with zeros. */
+/* The simulation's clock, random numbers and memory. Each run is a process of its own, so all globals begin as zero. */
 #ifndef TESTS_CLUSTER_WORLD_H
 #define TESTS_CLUSTER_WORLD_H
 
@@ -6,7 +6,7 @@
 #include "fs/cluster/cluster.h"
 #include "core/base/timer.h"
 
-#define MS 1000000ULL /* nanoseconds */
+#define MS 1000000ULL /* one millisecond in simulated time, which counts nanoseconds */
 #define SECOND (1000 * MS)
 #define HOSTS_MAX 8
 #define HOSTS (world.hosts)
@@ -21,31 +21,37 @@ struct tally {
 
 extern struct world {
 	uint64_t now, dice;
-	int hosts; /* that exist so far */
+	int hosts; /* number of hosts created so far */
 	bool tells;
 	struct tally *tally;
-	struct heap *heap; /* of the server whose code is running, or NULL */
+	struct heap *heap; /* heap of the server whose code is running, or NULL */
 } world;
 
 /* The memory of one server. */
 struct heap {
 	struct list blocks;
-	unsigned fails_in, failures; /* after so many allocations, so many fail */
+	/* Planned allocation failures: the next `fails_in` allocations succeed, and then `failures` allocations fail. */
+	unsigned fails_in, failures;
 };
 
 /* Frees all that a server has allocated. */
 void heap_clear(struct heap *heap);
 
-/* Return a number below `n`, true once in `n` times (0: never), and a time up to `most` that is often much shorter. */
+/* Returns a random number below `n`. */
 uint64_t dice(uint64_t n);
+
+/* Returns true with a probability of 1 in `n`. Always returns false if `n` is 0. */
 bool one_in(uint64_t n);
+
+/* Returns a random duration of up to about `most` nanoseconds, and often a much shorter one. */
 uint64_t some_time(uint64_t most);
 #define ANY(array) (array)[dice(COUNT(array))]
 
 /* Calls `act` after a delay. */
 void later(uint64_t delay, void (*act)(void *), void *what);
 
-/* Lets time pass. A host that pauses calls it from inside its callback. */
+/* Advances simulated time by `time` nanoseconds, and runs all that becomes due. A host pauses by calling this inside a
+ * callback. */
 void pass(uint64_t time);
 
 /* Prints a line for --story. */
@@ -62,9 +68,13 @@ _Noreturn void fail(void);
 	for (const uint64_t end_ = world.now + (limit); !(condition); pass(1 + (limit) / 2000))    \
 	must(world.now < end_, "%s() waited in vain for %s", __func__, #condition)
 
-/* Run the schedule of a seed, the story of a rule, and a schedule whose batches and checkpoints are then damaged. */
+/* Runs the random schedule of requests and faults that `seed` selects. */
 void schedule_run(uint64_t seed);
+
+/* Runs the story (scripted test) of the rule with this number in fs/cluster/README.md. */
 void rule_run(uint64_t rule);
+
+/* Runs the schedule of `seed`, and then feeds damaged copies of its batches and checkpoints to state machines. */
 void damage_run(uint64_t seed);
 
 /* Ends all faults and all work, and checks that the hosts come to rest in the same state. */

@@ -1,4 +1,5 @@
-"""The differences from the bare command that lokt-guard(7) may list, each as narrow as its row there."""
+"""The known differences between a wrapped and a bare command. Each test here accepts only what its row in lokt-guard(7)
+says."""
 import re
 import subprocess
 from collections.abc import Callable

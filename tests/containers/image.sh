@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The static lokt and the image, under containerd: as a job, as the daemon, and behind volumes that are wrong.
+# Tests the static lokt and Lokt's image under containerd: as a job, as the daemon, and with wrongly mounted volumes.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/containers/node-lib.sh" || exit 1
 . "$lib_tree/tests/harness/terminal.sh" || exit 1

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The parts of Kubernetes, on the machine of node-lib.sh. Its ports are those of that network namespace.
+# Starts the components of Kubernetes on the private machine of node-lib.sh. Their ports are in its network namespace.
 # The control plane is at 10.88.0.1, and the machine with the number N at 10.88.N.1. A node imports $IMPORTS/*.tar.
 IMPORTS=$T/imports
 

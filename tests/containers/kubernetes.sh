@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# examples/kubernetes on a real kubelet: the refusal, the workloads, an update from 9477774, and rounds of faults.
-# LOKT_NODE is `single` or `cluster`; a cluster has a second host outside Kubernetes. LOKT_ROUNDS is 6, one of each fault.
-# A single node has the manifests of c4b3fc3, which must work with today's image.
+# Tests examples/kubernetes on a real kubelet: the unedited manifests refuse to give each node its own locks, the workloads
+# run, and jobs survive an update from the release 9477774. Rounds of faults follow. LOKT_NODE is `single` or `cluster`; a
+# cluster has a second host outside Kubernetes. LOKT_ROUNDS is 6 by default, one round for each fault. A single node uses
+# the manifests of the release c4b3fc3, which must work with today's image.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 need kubelet kube-apiserver kube-controller-manager kube-scheduler kubectl etcd openssl
 release=$("$lib_tree/tests/promises/build-release.sh" 9477774) || case $? in

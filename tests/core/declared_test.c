@@ -1,4 +1,5 @@
-/* Random lives in which declarations change. They agree with a naive search, with other hosts, and with a replay. */
+/* Random event sequences in which declarations change. The engine's results must agree with a naive search, with other
+ * hosts, and with a replay of the log. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,4 +1,5 @@
-/* The table of explanations: what is said of a spec that was refused, and that exactly the refused ones have one. */
+/* Table tests of the messages that explain an invalid spec. Every refused spec has an explanation, and no valid spec has
+ * one. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,5 @@
-/* A broken lock on a file fences its open file, until the owner unlocks, closes it or gets the lock again. */
+/* Stories about fencing. When a lock on a file is broken, the holder's open file is fenced until the holder unlocks it,
+ * closes it or gets the lock again. */
 #include "harness/lock_deed.h"
 
 static const struct opened alice = {.who = "alice", .file = NODE_FIRST, .handle = 1};

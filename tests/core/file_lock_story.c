@@ -1,4 +1,5 @@
-/* Locks on files: their owners, their conversions and their ends. */
+/* Stories about locks on files: whether a lock belongs to the open file or the process, how it converts between shared and
+ * exclusive, and how it ends. */
 #include "core/rules/deadlock.h"
 #include "harness/deed.h"
 #include "harness/lock_deed.h"

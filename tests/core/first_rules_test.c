@@ -1,5 +1,5 @@
-/* Under version 1 of the rules, a host writes the same bytes as one that knows no other: its lines, its answers and its
- * saved state. The expected hash comes from this program, built against the engine of release 8bc865d. */
+/* Under version 1 of the rules, a host writes the same bytes as a host that knows only that version: the same audit lines,
+ * answers and saved state. The expected hash comes from this program, built against the engine of release 8bc865d. */
 #include <string.h>
 
 #include "core/base/spec.h"

@@ -1,4 +1,4 @@
-/* Claims whose process has a host: only that host, or the end of its session, ends their holds. */
+/* Tests claims that belong to a host of a cluster. Only that host, or the end of its session, ends their holds. */
 #include "harness/check.h"
 #include "core/engine.h"
 #include "core/rules/hosts.h"

@@ -1,4 +1,4 @@
-/* Stories about freezes with a label or a prefix, and who may set, change, lift and pass them. */
+/* Stories about freezes with a freeze label or on a name prefix, and who may set, change, lift and pass them. */
 #include <string.h>
 
 #include "core/base/timer.h"

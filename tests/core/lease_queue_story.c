@@ -1,4 +1,4 @@
-/* Stories about leases with a whole spec: they wait in the same queue as opens. */
+/* Stories about leases that use the options of a lock's spec, such as a timeout. They wait in the same queue as opens. */
 #include <string.h>
 
 #include "harness/deed.h"

@@ -1,4 +1,4 @@
-/* Who is refused can be told what stood in the way. */
+/* Tests that the engine can name what blocked a refused request: a holder, a waiter, a freeze, a limit or a deadlock. */
 #include <string.h>
 
 #include "core/rules/freeze.h"

@@ -1,4 +1,5 @@
-/* Stories about requests with `ignore`, which pass the freezes with one label. label_story.c has the rights to do so. */
+/* Stories about requests with `ignore`, which pass the freezes that have one given freeze label. label_story.c tests who
+ * may do so. */
 #include "harness/declared_deed.h"
 #include "harness/replicas.h"
 

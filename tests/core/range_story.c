@@ -1,4 +1,5 @@
-/* Locks on ranges of a file's bytes: their lines, their queue, fences, freezes and limits. range_test.c has the bytes. */
+/* Stories about locks on byte ranges: their audit lines, queue, fences, freezes and limits. range_test.c checks which
+ * bytes each lock covers. */
 #include "harness/lock_deed.h"
 
 #define EOF_ INT64_MAX

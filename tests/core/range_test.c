@@ -1,5 +1,5 @@
-/* Random locks on ranges agree with a model that keeps a mode for each owner and byte. The engine is replayed, saved and
- * loaded on the way, and its log fails, its memory runs out, and requests are withdrawn. */
+/* Random locks on byte ranges must agree with a model that keeps a mode for each lock owner and byte. Meanwhile the engine
+ * is replayed, saved and loaded, its log fails, its memory runs out, and requests are withdrawn. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* Many hosts: the same events in the same order give the same log, answers and state, however the hosts differ. Requests
  * come from three hosts, which use the same process numbers.
  *
- *	replica_test FIRST LAST: runs random lives with these seeds, instead of the usual few. */
+ *	replica_test FIRST LAST: runs the random event sequences of these seeds, instead of the usual few. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,5 @@
-/* Stories about the team of a declaration: what its freeze covers, and what the status tells its members. */
+/* Stories about the team of a declaration, which is its file's Unix group: which names the team's freeze covers, and what
+ * the status shows to its members. */
 #include <string.h>
 
 #include "core/view/reader.h"

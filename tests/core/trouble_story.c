@@ -1,4 +1,5 @@
-/* Stories about trouble that outlasts a new time, a declaration, an import and a wrong clock. */
+/* Stories in which a job stays in trouble although its watch gets a new time, it is declared or imported, or the clock is
+ * wrong. */
 #include <string.h>
 
 #include "core/state/job.h"

@@ -1,4 +1,5 @@
-/* An orphan that no process has stays until its outcome may have arrived. That costs no request its lock. */
+/* Stories about a hold that has outlived its mount, and that no process has any more. It stays until its job's outcome has
+ * had time to arrive, and no request fails because of that delay. */
 #include "core/base/outcome.h"
 #include "harness/story.h"
 

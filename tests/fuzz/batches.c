@@ -1,5 +1,6 @@
-/* A cluster's log from its beginning: the distance between checkpoints, then batches, each after its length (nest.h).
- * A batch that is written again reads the same, and twins agree on all that follows from it (twins.h). */
+/* Fuzzes a cluster's log from its beginning. The input is the distance between checkpoints, and then batches, each
+ * preceded by its length (nest.h). A batch must read the same after it is encoded again, and two state machines must agree
+ * on all its results (twins.h). */
 #include "fuzz.h"
 #include "twins.h"
 

@@ -1,6 +1,7 @@
-/* A cluster's state as a host finds it in etcd: the distance between checkpoints, a chain of deltas with the newest first, and
- * then batches. The chain, each delta and each batch follow their length (nest.h). A checkpoint of the first rules is a chain of one.
- * What loads can be stepped, saved and loaded again (twins.h). */
+/* Fuzzes the loading of a cluster's state from etcd. The input is the distance between checkpoints, a chain of deltas with
+ * the newest first, and then batches. The chain, each delta and each batch are preceded by their length (nest.h). Under
+ * version 1 of the rules, a checkpoint is a chain of one delta. A state that loads must also apply batches, save and load
+ * again (twins.h). */
 #include "fuzz.h"
 #include "twins.h"
 

@@ -1,5 +1,6 @@
-/* The client of etcd against a member that may say anything. The first byte of the input chooses a login and a size of cuts.
- * Each step then has a kind, a number, and bytes after their length (nest.h).
+/* Fuzzes the etcd client with a member that may send anything. The first byte of the input chooses a login, and the size
+ * of the pieces into which data is cut. Each step then has a kind, a number, and bytes that are preceded by their length
+ * (nest.h).
  *
  * The steps run twice, and the second time the frames and the reads are cut small. The replies must be the same. Every call ends
  * exactly once, and a reply has what a second, plainer reading finds in its message. */

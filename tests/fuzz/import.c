@@ -1,5 +1,6 @@
-/* The file of `lokt import`. A refusal has one message. What is accepted stays inside files/, and reads the same when it is
- * written again, with its checksum. The checksum is optional, so the fuzzer gets past it by leaving it out. */
+/* Fuzzes the file that `lokt import` reads. A refusal must have exactly one message. An accepted file must stay inside
+ * files/, and must read the same after it is written again with its checksum. The checksum is optional, so the fuzzer gets
+ * past it by leaving it out. */
 #include <limits.h>
 #include <stdarg.h>
 #include <sys/mman.h>

@@ -1,5 +1,5 @@
-/* The playground's log of items. A line that fails leaves no trace. A node that reads the log while it grows gets the same table
- * as one that reads it at once, and so does one that begins with a snapshot. A search finds every item by its name. */
+/* Fuzzes the playground's log of items. A line that fails must change nothing. A node must get the same table whether it
+ * reads the log at once, reads it while it grows, or begins with a snapshot. A search must find every item by its name. */
 #include <sys/mman.h>
 #include <sys/param.h>
 #include <unistd.h>

@@ -1,5 +1,6 @@
-/* Linked into a program with a cluster's machines, it writes seeds for batches.c and checkpoint.c: what each machine loads and applies
- * first. They go to the folders of those names in the working directory. */
+/* Writes seeds for the fuzzers batches.c and checkpoint.c. Linked into a program that runs a cluster's state machines, it
+ * records the first input that each machine loads and applies. The seeds go to batches/ and checkpoint/ in the working
+ * directory. */
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,4 +1,5 @@
-/* A cluster's log with what the simulator lacks: imports, locks on ranges of bytes, and jobs in few batches. tap.c makes seeds of it. */
+/* Builds a cluster's log with events that the simulator lacks: imports, locks on byte ranges, and jobs in few batches.
+ * tap.c turns that log into seeds for the fuzzers. */
 #include <stdlib.h>
 
 #include "core/state/node.h"

@@ -1,5 +1,5 @@
-/* Two machines of a cluster that get the same batches. The second one is loaded anew from each checkpoint of the first. Both must
- * write the same lines, give the same answers and compute the same checkpoints. */
+/* Two state machines of a cluster that get the same batches. The second is reloaded from each checkpoint of the first.
+ * Both must write the same audit lines, give the same answers and compute the same checkpoints. */
 #ifndef FUZZ_TWINS_H
 #define FUZZ_TWINS_H
 

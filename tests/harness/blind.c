@@ -1,5 +1,5 @@
-/* lokt-blind.so, for LD_PRELOAD: the search of processes goes wrong as the file $LOKT_BLIND says, which may be written
- * over at any time. It has a fault and a pattern of fnmatch(3) for the paths that the fault hits:
+/* lokt-blind.so, for LD_PRELOAD: injects faults into the search of processes in /proc. The file $LOKT_BLIND may be
+ * overwritten at any time. It names a fault, and a pattern of fnmatch(3) for the paths that the fault hits:
  *
  *	open fopen opendir readdir readlinkat statx     that call fails with ENOMEM
  *	hang                                            opendir() never returns

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# For tests of lokt mount in an ordinary user's home, without systemd. It follows lib.sh, and gives empty system folders
-# and $own, the user's usual mount point.
+# For tests of lokt mount in an ordinary user's home, without systemd. Source it after lib.sh. It covers the system's
+# folders with empty ones, and sets $own to the user's usual mount point.
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
 own_mounts

@@ -1,4 +1,4 @@
-/* A member of JSON objects, for tests that would otherwise start jq(1) for it. */
+/* Reads a member of JSON objects, so that tests need not start jq(1) for that. */
 #pragma once
 
 #include <stdbool.h>

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# For the tests of idle names. Source it after lib.sh.
+# For tests that the server frees the names which were looked up and are no longer in use. Source it after lib.sh.
 
 need python3
 

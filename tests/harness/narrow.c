@@ -1,6 +1,6 @@
-/* A 32-bit program without a C library, built by narrow.sh: opens the file that is its argument to read it only, and
- * without O_LARGEFILE. It exits with the errno that it gets, or with 0 once it was told to go on: by a byte, or
- * the end, of its standard input. */
+/* A 32-bit program without a C library, built by narrow.sh. It opens the file in its argument read-only and without
+ * O_LARGEFILE. If that fails, it exits with the errno. Otherwise it exits with 0 after a byte or the end of its standard
+ * input. */
 static int call(int number, long a, long b, long c)
 {
 	int result;

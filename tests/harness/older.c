@@ -1,10 +1,10 @@
-/* lokt-older.so, for LD_PRELOAD: a kernel that is only as new as the file $LOKT_OLDER says, "5.4". What it lacks is
- * taken away, and uname(2) gives that number.
+/* lokt-older.so, for LD_PRELOAD: simulates the kernel version in the file $LOKT_OLDER, such as "5.4". uname(2) returns
+ * that version, and these newer features are removed:
  *
  *	before 6.18   FUSE_NOTIFY_PRUNE is refused
  *	before 5.14   fdinfo does not name the inode
- *	before 5.9    there is no close_range(2), for the processes that it starts neither
- *	before 5.3    the same of pidfd_open(2)
+ *	before 5.9    there is no close_range(2), in child processes either
+ *	before 5.3    there is no pidfd_open(2), in child processes either
  *
  * It needs root, for the filter that takes away a system call. */
 #include <dlfcn.h>

@@ -1,6 +1,6 @@
-/* lokt-people.so, for LD_PRELOAD: a user directory that does as the file $LOKT_PEOPLE says. A line of it is "UID
- * NAME"; with the name "-" there is no answer until the file says otherwise, and a file $LOKT_PEOPLE.UID says that it
- * was asked. Other users are as they are. */
+/* lokt-people.so, for LD_PRELOAD: a fake user directory. Each line of the file $LOKT_PEOPLE is "UID NAME". With the name
+ * "-", a lookup blocks until that line changes, and creates the file $LOKT_PEOPLE.UID to show that it is waiting. Users
+ * without a line are looked up as usual. */
 #include <dlfcn.h>
 #include <pwd.h>
 #include <stdbool.h>

@@ -1,7 +1,7 @@
-"""Plants faults in copies of C sources, and checks that a simulator catches each. LOKT_PLANT=<fault> wakes a fault in a copy.
+"""Plants faults in copies of C sources, and checks that a simulator catches each. LOKT_PLANT=<fault> enables one fault.
 
-A fault has one or more places. A place is three strings: a file's name, what is there, and what takes its place. In the new
-text @ is the old one, and ON is true if the fault is awake.
+A fault has one or more places. A place is three strings: a file's name, the old text, and the new text. In the new text,
+@ stands for the old text, and ON is true if the fault is enabled.
 """
 
 import os

@@ -1,5 +1,6 @@
-"""removed.py READER REMOVER: what is removed through the second mount stays for a process that has resolved its path in
-the first. O_PATH holds open the moment between the lookup and the request that follows it."""
+"""removed.py READER REMOVER: checks that a file which is removed through the mount REMOVER stays usable for a process that
+has already resolved its path in the mount READER. An O_PATH descriptor prolongs the moment between the lookup and the next
+request."""
 import errno
 import fcntl
 import json

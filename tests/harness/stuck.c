@@ -1,5 +1,6 @@
-/* lokt-stuck.so, for LD_PRELOAD: a process is stuck in execve(2), on a kernel where that blocks as much as on any. Its exec
- * lock is a flock(2) on the file $LOKT_STUCK.PID, and each call that inspects the process waits for that. */
+/* lokt-stuck.so, for LD_PRELOAD: simulates a process that is stuck in execve(2), on the worst kernel for that case. A
+ * flock(2) on the file $LOKT_STUCK.PID stands for the process's exec lock, and each call that inspects the process waits
+ * for it. */
 #include <dirent.h>
 #include <dlfcn.h>
 #include <fcntl.h>

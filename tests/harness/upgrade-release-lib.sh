@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# A release behind a mount, and work that its upgrade must not disturb. Source it after lib.sh.
+# For tests that mount with an earlier release, start work on that mount, and upgrade it without disturbing the work.
+# Source it after lib.sh.
 #
 #	$RELEASE   its commit: LOKT_RELEASE, or the newest release
 #	$OLD       the directory with that release's loktfs and lokt; lokt_start uses this loktfs

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The playground's guards, roles and sessions. The requests are in security.py.
+# Tests the playground's protections (such as its firewall and rate limit), roles and sessions. The requests are in
+# security.py.
 . "$(dirname "$0")/lib.sh" || exit 1
 need python3
 

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# npm_ready: installs the packages of package-lock.json beside this file, unless they are there. Tests may call it at once.
+# npm_ready: installs the packages of package-lock.json beside this file, unless they are there. Several tests may call it
+# concurrently.
 npm_ready() (
 	cd "$(dirname "${BASH_SOURCE[0]}")" || exit 1
 	exec 9<package.json

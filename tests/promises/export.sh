@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Imports the samples of all versions of that format, and checks that all of their content is there.
+# Imports a sample of each version of the export format, and checks that all of its content arrives.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/move-lib.sh" || exit 1
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Data keeps opening: does this build go on from a state directory that another version left, and lose nothing?
+# Checks that this build starts from a state directory that another version wrote, and loses nothing.
 #
 #	state.sh PREFIX SAMPLE
 #

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A host that was down during the upgrade starts its old daemon once more. It is refused if the rules have risen, and
-# else it serves. Its upgrade then costs no lock.
+# A host that was down during the cluster's upgrade starts its old daemon again. The daemon is refused if the cluster now
+# has a newer version of the rules. Otherwise it serves, and its own upgrade costs no lock.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1

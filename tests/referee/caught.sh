@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The referee can fail: on 0.5.0 each of these events leads to a wrong verdict, and the plain events alone lead to none.
+# Checks that the referee detects faults. On 0.5.0 each event below leads to a wrong verdict, and the plain events alone
+# lead to none.
 set -u
 here=$(dirname "$0")
 [ "$(id -u)" = 0 ] || { echo "SKIP: the referee needs root" && exit 77; }

@@ -1,4 +1,4 @@
-"""Compares the board with the truth."""
+"""Compares the board of `lokt jobs` with the expected verdicts, which truth.py computes."""
 
 import collections
 import json

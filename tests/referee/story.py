@@ -1,4 +1,5 @@
-"""A story: some hosts, the names on them, and the real runs of `lokt guard`. Each step also tells the truth what it did."""
+"""A story: some hosts, the lock names on them, and real runs of `lokt guard`. Each step also updates the model in
+truth.py."""
 
 import dataclasses
 import itertools

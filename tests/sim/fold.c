@@ -1,4 +1,4 @@
-/* See fold.h: what each line does to the records. */
+/* See fold.h: applies each kind of audit line to the model of the job records. */
 #include "fold.h"
 
 #include <assert.h>

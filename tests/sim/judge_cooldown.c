@@ -1,4 +1,4 @@
-/* See judge.h: cooldowns. Each is kept with the grant that began it. */
+/* See judge.h: checks cooldowns. The judge stores each cooldown with the grant that began it. */
 #include <string.h>
 
 #include "entry.h"

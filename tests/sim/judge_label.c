@@ -1,4 +1,4 @@
-/* See judge.h: which freezes keep a request out and which it passes, and the reasons of holds. */
+/* See judge.h: checks which freezes block a request, which ones it passes with `ignore`, and the reasons of holds. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-/* See judge.h: the calls that take, reenter, renew, remove and read a lease. */
+/* See judge.h: checks the calls that take, reenter, renew, remove and read a lease. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,4 +1,4 @@
-/* See judge.h: the outcomes of jobs. */
+/* See judge.h: checks the outcomes of jobs, which are their exit codes and signals. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>

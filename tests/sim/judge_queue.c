@@ -1,4 +1,5 @@
-/* See judge.h: the queues. Which waiter may be granted or superseded, which must wait, and the numbers of slots. */
+/* See judge.h: checks the queues. Decides which waiter may be granted or superseded and which must wait, and checks slot
+ * numbers. */
 #include <stdio.h>
 #include <string.h>
 

@@ -1,4 +1,5 @@
-/* See records.h: the records are the fold of the lines that count, and those lines say what the processes asked for. */
+/* See records.h: checks that the job records match the model that fold.h computes from the valid audit lines, and that
+ * those lines match what the processes asked for. */
 #include <errno.h>
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-/* See judge.h: the lines that a reader of `audit` gets. */
+/* See judge.h: checks the lines that a reader of `audit` gets. */
 #include <stdlib.h>
 #include <string.h>
 

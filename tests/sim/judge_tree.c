@@ -1,4 +1,5 @@
-/* The judge of run/ and files/, see judge.h. It knows names from the log, and contents from the answers. */
+/* See judge.h: checks run/ and files/. The judge learns the files' names from the log, and their contents from the
+ * answers. */
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/fuse.h>

@@ -1,4 +1,5 @@
-/* See trouble.h: the lines say what the processes have reported, and a watched job's failure is synced soon. */
+/* See trouble.h: checks that the audit lines match what the processes have reported, and that a watched job's failure is
+ * synced soon. */
 #include <errno.h>
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-/* See records.h: what processes do. */
+/* See records.h: the random actions of simulated processes on job records. */
 #include "records.h"
 
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-/* The specs that processes ask for. Each seed uses a part of them, so that its processes meet. */
+/* The lock specs that simulated processes ask for. Each seed uses only a part of them, so that its processes contend. */
 #ifndef TESTS_SIM_SPECS_H
 #define TESTS_SIM_SPECS_H
 

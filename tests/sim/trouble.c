@@ -1,4 +1,4 @@
-/* See trouble.h: what processes do. */
+/* See trouble.h: the random actions with which simulated processes report early outcomes and acknowledge jobs. */
 #include "trouble.h"
 
 #include <fcntl.h>

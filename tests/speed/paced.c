@@ -1,5 +1,5 @@
-/* Measures how long a lock takes at a fixed rate. The requests are planned at even intervals and dealt to the processes in
- * turn. Each counts from its planned time, so a stall shows in all that it delays. */
+/* Measures the latency of a lock at a fixed request rate. The requests are planned at even intervals, and go to the
+ * processes in turn. Each latency counts from the planned time, so a stall shows in every request that it delays. */
 #include "crew.h"
 #include "locker.h"
 

@@ -1,29 +1,34 @@
-/* Declarations in a story. Each deed returns its answer. */
+/* Helpers with which engine tests change the files in declared/. Each change returns the engine's answer. */
 #ifndef TESTS_CORE_DECLARED_DEED_H
 #define TESTS_CORE_DECLARED_DEED_H
 
 #include "core/state/declared.h"
 #include "story.h"
 
-#define TEAM 2000 /* the group of each new declaration; its members are `maria` and `m1` */
+#define TEAM 2000 /* Unix group of each new declaration; its members are `maria` and `m1` */
 
-/* Adds a host to a world, and returns that world. The host notes who is in TEAM, and marks each claim as barred. So the engine
- * alone decides who is a stranger. Without it a world is like a host that is behind. Only one world can have it at a time. */
+/* Makes `world` prepare each event as a host would, and returns `world`. Each event then says whether its user is in the
+ * Unix group TEAM, and each claim is marked as `barred`, so the engine alone decides who may take a name. Without this
+ * call, a world acts like a host that has not seen the declarations yet. It works for only one world at a time. */
 struct world *world_wary(struct world *world);
 
-/* Asks for any change. */
+/* Has the user `who` ask for a file change of any kind. Returns the engine's answer. */
 enum err changes_as(
 	struct world *world, const char *who, enum record_kind kind, struct change change);
 
 /* Returns the place of a name in declared/. */
 struct location in_declared(const char *file);
 
-/* Root creates, renames and removes a file in declared/. */
+/* Creates `file` in declared/ as root, with `mode` and the Unix group TEAM. Returns the engine's answer. */
 enum err declares(struct world *world, const char *file, uint32_t mode);
+
+/* Renames a file in declared/ as root. Returns the engine's answer. */
 enum err redeclares(struct world *world, const char *from, const char *to);
+
+/* Removes a file from declared/ as root. Returns the engine's answer. */
 enum err undeclares(struct world *world, const char *file);
 
-/* Root gives such a file another owner and mode. */
+/* As root, makes the user `whom` the owner of `file` in declared/, and sets its mode. Returns the engine's answer. */
 enum err gives(struct world *world, const char *file, const char *whom, uint32_t mode);
 
 /* Returns the name of the file that governs a name, or "". */

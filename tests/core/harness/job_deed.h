@@ -1,4 +1,4 @@
-/* Jobs in a story. */
+/* Helpers with which engine tests run jobs and inspect the job records. */
 #ifndef TESTS_CORE_JOB_DEED_H
 #define TESTS_CORE_JOB_DEED_H
 
@@ -9,7 +9,7 @@
 #define SUCCESS OUTCOME_EXIT
 #define FAILURE (OUTCOME_EXIT + 3)
 #define TROUBLE "\"trouble\":true"
-#define MOUNT_OWNER 1015 /* ops */
+#define MOUNT_OWNER 1015 /* uid of the mount's owner, the user `ops` */
 
 /* Ends the hold of a request, which must have been granted. */
 void ends(struct world *world, uint64_t id, uint32_t outcome);
@@ -20,7 +20,8 @@ void runs(struct world *world, const char *who, const char *spec, uint32_t outco
 /* Returns true if the records in a file of jobs/, or with NULL all records, contain this text. */
 bool shows(const struct world *world, const char *name, const char *wanted);
 
-/* Returns true if one of those jobs is in trouble. A checkpoint and a replay of the log must give the same records. */
+/* Returns true if a job in jobs/`name`, or any job if `name` is NULL, is in trouble. Also checks that a replay of the log
+ * and a checkpoint each give the same job records. */
 bool in_trouble(struct world *world, const char *name);
 
 #endif

@@ -1,4 +1,4 @@
-/* Locks on files in a story: flock(2), fcntl(2), and the changes of paths that matter to them. */
+/* Helpers with which engine tests lock files: flock(2), fcntl(2), and the changes of paths that affect those locks. */
 #ifndef TESTS_CORE_LOCK_DEED_H
 #define TESTS_CORE_LOCK_DEED_H
 

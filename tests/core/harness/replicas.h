@@ -1,4 +1,5 @@
-/* A world whose events also go to the engines of other hosts, each with its own room in the effects. */
+/* A test world that also sends each event to the engines of other hosts. Each engine has a different amount of room for
+ * the effects of one step. */
 #ifndef TESTS_CORE_REPLICAS_H
 #define TESTS_CORE_REPLICAS_H
 

@@ -1,4 +1,4 @@
-"""Whether the files have exactly the writes of processes that held their lock."""
+"""Checks that the files contain exactly the writes of processes that held their lock."""
 
 from collections import Counter
 

@@ -1,4 +1,4 @@
-"""Whether the hosts have one audit log, and whether it agrees with what the processes saw."""
+"""Checks that all hosts have the same audit log, and that it agrees with what the processes saw."""
 
 import bisect
 import hashlib

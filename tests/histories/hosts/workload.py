@@ -1,4 +1,5 @@
-"""The processes that use the hosts: lives, scribes, and an observer on each."""
+"""The processes on the hosts of a cluster's history: those that take locks, those that append to files (scribe.c), and an
+observer on each host."""
 
 import json
 import multiprocessing

@@ -1,4 +1,5 @@
-"""The guide's crontab, `guard --try --every`. Its conflict is no error, so a run that it skips wrongly is lost without a word."""
+"""Tests the guide's crontab line, `guard --try --every`. Its refusal is no error, so a run that is wrongly skipped would
+go unnoticed."""
 
 import enum
 import itertools

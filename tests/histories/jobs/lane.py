@@ -1,4 +1,5 @@
-"""One recipe on its way through the faults. A lock meets any number of safe faults, then at most one other, and is replaced."""
+"""A lane takes one recipe through the faults. Each lock meets any number of faults that the recipe is safe against, then
+at most one other fault, and is then replaced."""
 
 import random
 import signal

@@ -1,4 +1,4 @@
-"""How each run of `guard` really ended, and whether `lokt last` and `lokt stats` say so."""
+"""Tracks how each run of `guard` really ended, and checks that `lokt last` and `lokt stats` agree."""
 
 import contextlib
 import dataclasses

@@ -1,4 +1,5 @@
-"""What the records of jobs must outlive, apart from the faults: a rotation of the log, a reboot, and the join of a host."""
+"""Checks that the job records survive three events besides the faults: a rotation of the log, a reboot, and the join of a
+host."""
 
 import contextlib
 import itertools

@@ -1,4 +1,4 @@
-"""Whether the hosts have the same records of jobs, and whether those say what really happened."""
+"""Checks that all hosts have the same job records, and that the records say what really happened."""
 
 import dataclasses
 import functools

@@ -1,4 +1,5 @@
-"""The lanes of recipes that promise more than one job at a time: waiting leases, `--max-time`, `latest`, `every` and freezes."""
+"""Checks the recipes that promise something beyond mutual exclusion: waiting leases, `--max-time`, `latest`, `every` and
+freezes."""
 
 import time
 from pathlib import Path

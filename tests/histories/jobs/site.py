@@ -1,4 +1,5 @@
-"""One host or a cluster, the referee's tmpfs, and the record of which fault hit which host when."""
+"""The test site: one host or a cluster, a tmpfs for the kernel locks that detect overlapping jobs, and a record of which
+fault hit which host when."""
 
 import contextlib
 import dataclasses

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# A member of etcd 3.4 that restarts just after the alarm for space is disarmed applies the writes that the others have rejected.
-# Hosts send none under that alarm. If members differ all the same, hosts that see it stop granting.
+# In etcd 3.4, a member that restarts just after the NOSPACE alarm is disarmed applies writes that the other members have
+# rejected. So hosts send no writes during that alarm. If the members diverge anyway, the hosts that notice it stop
+# granting.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 need curl

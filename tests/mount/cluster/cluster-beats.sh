@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Hosts beyond the three oldest keep their sessions by beats, outside the log.
+# All but the three oldest hosts keep their sessions alive with beats, which are writes to etcd outside the cluster's log.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

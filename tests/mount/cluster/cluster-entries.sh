@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# The log is not etcd's history. Compactions lose nothing, whether hosts run or not, and checkpoints delete old entries.
-# With compact=no a host leaves the history alone. A write that etcd finds too large fails by itself.
+# The cluster's log does not depend on etcd's history. Compactions lose nothing, whether hosts run or not, and checkpoints
+# delete old entries. With compact=no a host does not compact etcd. A write that is too large for etcd fails, and no other
+# does.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A guard in a cluster reads no file that grows with the other locks. It watches a hold without any status, which takes many
-# requests and waits for a load.
+# In a cluster, guard reads no file whose size grows with the number of other locks. It watches its hold without reading a
+# status file, since such a read takes many requests and waits while the server loads the state.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A single host with nothing live joins a cluster with its state directory. Its log is kept, and tokens continue above its own.
+# A single host joins a cluster with the same state directory, but only if it has no leases, freezes, cooldowns, watches or
+# files. Its log is kept, and the cluster's tokens continue above the host's earlier ones.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/move-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The last lines of a failed run stay on its host, also with --grace. Another host's lokt why prints the way there.
+# The last output lines of a failed run stay on its host, also with --grace. On another host, lokt why prints the ssh
+# command that shows them.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A request with --latest fails on a host that is cut off, since it would later supersede a newer one. It outwaits a short delay,
-# unless another host has such a request meanwhile.
+# A request with --latest fails on a host that is cut off, since it would later supersede a newer request. It survives a
+# short delay, unless another host makes a request with --latest meanwhile.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1

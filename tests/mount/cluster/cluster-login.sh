@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A host keeps its token across connections, replaces one that would hang after a restore, and backs off from failed logins.
+# A host keeps its etcd login token across connections, replaces a token whose calls would hang after a restore, and backs
+# off after failed logins.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 need curl node

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# One DNS name for all members. A host leaves an address whose member is a stranger or has no leader.
+# One DNS name stands for all members of etcd. A host leaves an address whose member belongs to another etcd cluster or has
+# no leader.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 own_mounts

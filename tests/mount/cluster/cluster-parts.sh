@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Byte ranges on hosts with and without the option, and after a lost session. The stories are in file-locks/option.py.
+# Locks on byte ranges, on hosts with and without the mount option `ranges`, and after a lost session. The stories are in
+# file-locks/option.py.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/mount/files/file-locks/lib.sh" || exit 1

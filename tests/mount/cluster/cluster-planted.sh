@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The histories of a cluster tell daemons with planted faults from right ones: tests/histories/hosts.
+# The checker of a cluster's histories (tests/histories/hosts) catches daemons with planted faults.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 need python3

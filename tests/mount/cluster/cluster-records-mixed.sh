@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A cluster has no records of jobs, declarations, labels or reasons while a host runs 0.4.0. They begin when the last host is upgraded.
+# A cluster has no job records, declarations, freeze labels or holders' reasons while a host runs 0.4.0. They begin when
+# the last host is upgraded.
 LOKT_RELEASE=42db032
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1

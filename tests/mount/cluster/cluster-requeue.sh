@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# On a cluster a waiter outlasts the restart of its host, --latest sees other hosts, and --reenter warns of their leases.
+# On a cluster, a waiting guard queues again after its host restarts, and --latest sees the requests of other hosts.
+# --reenter warns when it renews a lease that was taken on another host.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Ephemeral hosts come and go, and leave neither files nor keys nor lines of status behind. A paused host does not keep removed
-# files charged. A mount says which limits of the cluster it changes. RUNNERS sets their number.
+# Ephemeral hosts come and go, and leave no files, etcd keys or status lines behind. Removed files stop counting against
+# the limits even while a host is paused. A mount reports which limits of the cluster it changes. RUNNERS sets the number
+# of ephemeral hosts.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The commands describe hosts that beat, are silent or are gone, in a cluster with several values of session_ttl.
+# The commands describe hosts that are alive through beats (keep-alive writes), silent or gone, in a cluster with several
+# values of session_ttl.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The server crashes just after a grant. The next one knows no slot while it loads, and guard waits for that.
+# The server crashes just after granting a slot. The next server cannot report the slot's number until it has loaded the
+# state, and guard waits for that.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 need strace

@@ -1,4 +1,5 @@
-"""For cluster-stale.sh. The arguments are the mount points of two hosts."""
+"""For cluster-stale.sh: checks that a host sees another host's writes after a grant, despite the kernel's cache. The
+arguments are the mount points of the two hosts."""
 
 import contextlib
 import fcntl

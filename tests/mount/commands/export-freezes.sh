@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# An export has freezes with a label or a prefix, and the reason of a lease. Only the freezes need version 3.
+# An export includes freezes with a freeze label or on a prefix, and the reason of a lease. Only those freezes need version
+# 3 of the export format.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/move-lib.sh" || exit 1
 

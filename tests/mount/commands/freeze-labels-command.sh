@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Freezes with a label or a prefix, in the commands that set, pass and show them.
+# The commands that set, pass and show freezes with a freeze label or on a name prefix.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Commands that follow the mount do not keep a suspend from freezing them, and lokt audit --tail ends with the mount.
+# Commands that follow the mount do not block the kernel's freezer, which stops all processes for a suspend. lokt audit
+# --tail ends with the mount.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/terminal.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# lokt jobs --html: its exit codes on a mount, then its timeline and size from written logs. playground/jobs-page.sh has the browser.
+# lokt jobs --html: its exit codes on a mount, then its timeline and size on hand-written logs. playground/jobs-page.sh
+# tests the page in a browser.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 export LOKT_MOUNT=$M TZ=UTC
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Who keeps a lock that its opener has no more: a daemon that was started under it. The lokt command names that one, and
-# how to end it.
+# A lock stays held after its opener has ended or closed it, because a daemon has inherited the descriptor. lokt names that
+# daemon, and says how to end it.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A label from the environment that is too long, or not ASCII, ends with a hash. So two pipelines never share one.
+# An owner label from the environment that is too long, or not ASCII, gets a hash at its end. So two pipelines never share
+# a label.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 lokt_start

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A label that is another user's name does not hide the real user.
+# An owner label that is another user's name does not hide the real user.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/terminal.sh" || exit 1
 

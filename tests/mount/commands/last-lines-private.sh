@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The last lines of a failed run, and the name of their file, reach only the text of lokt why, for the job's user.
+# The last output lines of a failed run, and the name of their file, appear only in the text output of lokt why, and only
+# for the job's user.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 

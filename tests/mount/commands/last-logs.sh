@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# lokt last and FAILED on written logs, in a directory that stands in for a mount: lost holds, overlaps, rotation and gaps.
+# lokt last, and the count of failed runs in lokt stats, on hand-written logs with lost holds, overlaps, rotation and gaps.
+# A directory stands in for the mount.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 export LOKT_MOUNT=$M

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# lokt lock waits in the queue and takes a whole spec. The daemon decides whose lease it is.
+# lokt lock waits in the queue, and supports slots, shared leases and groups of locks. The daemon decides which user a
+# lease belongs to.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 lokt_start lease_ttl=40m

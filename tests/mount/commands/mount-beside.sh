@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Users' mounts beside the system's: commands pass over those of others, and guard and lock heed the holds on the caller's own.
+# Users' own mounts beside the system's mount. Commands ignore the mounts of other users, and guard and lock respect the
+# holds on the caller's own mount.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/home-lib.sh" || exit 1
 

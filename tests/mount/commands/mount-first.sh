@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A first mount that fails counts for nothing, and one works where root has no rights in the home, as with root_squash.
+# A failed first attempt to mount does not affect the next one. A first mount also works where root has no rights in the
+# home, as with root_squash.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/home-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# loktfs(8), A SHARED HOME: each machine has its own state and notes, and state of an uncertain machine has to be claimed.
+# Tests the section A SHARED HOME of loktfs(8). Each machine has its own state and notes. If it is uncertain which machine
+# a state belongs to, the user has to claim it.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/home-lib.sh" || exit 1
 need unshare nsenter pgrep

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# lokt name never changes a name, and needs no mount.
+# lokt name always makes the same lock name from a text, leaves a valid name unchanged, and needs no mount.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 export LOKT_MOUNT=$T/nowhere

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# lokt renew: one's lease, or the hold that it runs under.
+# lokt renew renews the caller's lease, or the hold that the caller runs under.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 lokt_start lease_ttl=10m

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# lokt stats on written logs, in a directory that stands in for a mount: gaps, clock steps, and more names than it lists.
+# lokt stats on hand-written logs with gaps, clock steps, and more names than it lists. A directory stands in for the
+# mount.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 export LOKT_MOUNT=$M TZ=UTC

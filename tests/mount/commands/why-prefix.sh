@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Obstacles beyond one name: a frozen prefix in why and on the board, and the other names of a waiting group.
+# Obstacles beyond one name: a frozen prefix in lokt why and on the board, and the other names of a waiting group of locks
+# (a+b).
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 lokt_start

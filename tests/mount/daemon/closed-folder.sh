@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Before Linux 7.3 a denied lookup drops the name. Only a working directory is spared that, with ENOMEM; a file keeps its lock.
+# Before Linux 7.3, a denied lookup drops the name from the kernel's cache. The daemon prevents that only for a working
+# directory, by answering ENOMEM. A locked file whose name is dropped keeps its lock.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 flights shared

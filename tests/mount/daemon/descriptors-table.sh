@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The server's table of descriptors does not grow under a crowd: that would stop all locks for a while (fs/supervisor/rlimits.h).
+# The server's table of descriptors does not grow when many clients arrive, since growing it would stall all locks for a
+# while (fs/supervisor/rlimits.h).
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 ulimit -n 4096 || skip "cannot set the limit of open files"

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# A mount that was taken away here lives on for those who use it: processes with files open, or with mounts of their
-# own. loktfs names them when it cannot mount there again, and never offers a second lock service for one mount point.
+# After an unmount, a mount lives on for the processes that have files open in it, or a copy of it in their own mount
+# namespace. loktfs names them when it cannot mount there again, and never offers a second lock service for one mount
+# point.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 own_mounts # or the mounts of other tests' processes would have a copy of ours

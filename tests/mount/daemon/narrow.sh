@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# 32-bit programs lock too, though they open files as the kernel does for a look at their flags (see look.sh).
+# 32-bit programs can take locks too. Their opens lack O_LARGEFILE, like the kernel's own opens to read a file's flags (see
+# look.sh).
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need cc

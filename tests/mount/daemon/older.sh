@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# On an older kernel locks stay with their holders too, and with nobody else: see older.c for what it lacks.
+# On an older kernel too, a lock stays with its holder, and no other process keeps it. older.c lists what such a kernel
+# lacks.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 [ "$(id -u)" = 0 ] || skip "older.c needs root"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# What the kernel is set to, as loktfs and lokt doctor tell of it; and the rights of what loktfs makes in a home.
+# loktfs and lokt doctor report the kernel settings that affect Lokt. Also checks the permissions of what loktfs creates in
+# a home.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# What loktfs tells a user who is not root of processes that are in the way, and who may not look into others'.
+# Checks what loktfs tells an ordinary user about processes that are in the way of a mount. That user may not inspect the
+# processes of other users.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A user directory that does not answer: only the users whose names it has wait for it.
+# When the user directory (such as LDAP) does not answer, only the users whose names must come from it have to wait.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh"
 others_ready

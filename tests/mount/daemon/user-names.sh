@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Look-ups of users expire, and a lease stays its user's when the default label changes.
+# Cached lookups of user names expire, and a lease still belongs to its user when the default owner label changes.
 # shellcheck disable=SC2086 # users are numbers
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The history is synced in the background. If that fails, nothing is granted until the log has gone on in a new file that
-# is safe, as after any other sync that fails.
+# The log's history is synced in the background. If that sync fails, nothing is granted until the log continues in a new,
+# synced file, as after any other failed sync.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need jq

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A file system with another log is mounted over the state directory. From then on, the files of both logs are there. If both
-# have a file of the same name, ours stays.
+# A file system with another log is mounted over the state directory. From then on, the mount has the files of both logs.
+# If both have a file of the same name, the running server's file stays.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 skip_on_cluster 'Locks and files are stored in etcd, not in the state directory'
 . "$lib_tree/tests/harness/files-lib.sh" || exit 1

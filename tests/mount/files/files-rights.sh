@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Rights in run/ and files/: many groups, root's right to execute, renames, other users' symbolic links, and denied lookups.
+# Rights in run/ and files/: users in many Unix groups, root's right to execute, renames, other users' symbolic links, and
+# denied lookups.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 others_ready

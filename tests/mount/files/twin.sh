@@ -3,7 +3,7 @@
 # errno in both, and in the end both have the same files. In every second story the server crashes again and again. See
 # twin.c, which also lists the differences that are allowed.
 #
-# LOKT_SEED is the first story (1). LOKT_SECONDS is how long to run further ones (0: two in all).
+# LOKT_SEED is the first seed (default 1). LOKT_SECONDS is how long to run further seeds (default 0, for two seeds in all).
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 twin=$T/twin options=

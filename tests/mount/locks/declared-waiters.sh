@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A waiter that has lost the right is refused before its turn, so it does not keep the owner from a free lock.
+# A waiter that has lost the right to a declared name is refused before its turn, so it does not keep the declaration's
+# owner from a free lock.
 # shellcheck disable=SC2086 # users are numbers
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/rights-lib.sh" || exit 1

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Freezes with labels and prefixes, a request that passes one, and the reason of a hold. They outlast the server and the mount.
+# Freezes with freeze labels and on prefixes, a request that passes a freeze, and the reason of a hold. They survive a
+# crash of the server and a remount.
 # shellcheck disable=SC2086 # users are numbers
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/rights-lib.sh" || exit 1

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# latest: of the waiters that say so, only the newest stays.
+# The option `latest`: of the waiters that have it, only the newest stays in the queue.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 lokt_start

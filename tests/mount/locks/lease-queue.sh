@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Leases with a whole spec: they wait in the queue of their lock, and are granted in one event.
+# Leases that use the options of a lock's spec: they wait in the queue of their lock, and their grant is one event in the
+# log.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 E=$M/leases

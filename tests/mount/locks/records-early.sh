@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# An early outcome counts at once, and a marked open that ends without an outcome is trouble.
+# An outcome that is reported before the release counts at once. A job is in trouble if an open that is marked as that of
+# `lokt guard` ends without an outcome.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/records-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# max_jobs: the oldest record gives way, a watch never does, and no job is refused.
+# At the limit max_jobs, the oldest job record without a watch is evicted. A watched record never is, and no job is
+# refused.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/records-lib.sh" || exit 1
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What copies or searches the whole mount ends, and takes no lock: tar, rsync, cp -r, grep -r and backups.
+# Programs that copy or search the whole mount finish, and take no lock: tar, rsync, cp -r, grep -r and backups.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need python3

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The file "why" between users: each reads only its own refusals, and what belongs to somebody else has its reason.
+# The file "why" with several users: each user reads only their own refusals. It also explains a refusal to change what
+# belongs to another user.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 

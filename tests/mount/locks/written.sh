@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Commands as editors and shells write them: with line ends of other systems, and line by line.
+# The mount's files accept text as editors and shells write it: with the line ends of other systems, and one line at a
+# time.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 lokt_start freeze_ttl=1m

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The server dies at each point of giving a grant back to which a waiter has lost the right. The waiter is refused, and leaves nothing.
+# A waiter is granted a declared name after losing the right to it, so the server has to undo the grant. The server crashes
+# at each step of that. The waiter is still refused, and leaves nothing behind.
 # shellcheck disable=SC2086 # users are numbers
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/rights-lib.sh" || exit 1

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The server dies after it has logged a waiter's lease, on a kernel that resends nothing. The next server tells the waiter of
-# that lease. See dying.c, and the rules in fs/serve/revival.h.
+# The server crashes after it has logged a waiter's lease, on a kernel that resends no requests. The next server answers
+# the waiter with that lease. See dying.c, and the rules in fs/serve/revival.h.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 with_library dying

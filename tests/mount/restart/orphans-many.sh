@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A daemon in a pid namespace frees the locks of ended holders, also when they come from more mounts than the log can name.
+# A daemon in a pid namespace frees the locks of holders that have ended. That also works when the holds come from more
+# earlier mounts than the log has room to list.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 own_pids

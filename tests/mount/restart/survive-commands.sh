@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The server dies at each request of a command in turn, also while a status file is half read. The command works all the same.
+# The server crashes at each request of a command in turn, also while a status file is half read. The command still works.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 with_library dying

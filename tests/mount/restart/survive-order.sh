@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The server dies between logging a grant and answering it. A waiter that was interrupted, and came back, stays behind the earlier ones.
+# The server crashes between logging a grant and answering it. A waiter that was interrupted, and came back, stays behind
+# the earlier waiters.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 # is_away PID: it is not in the queue.

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The server dies after it has logged the touch of a lease. The next server confirms that, and does not renew the lease again.
+# The server crashes after it has logged the touch of a lease. The next server reports success, and does not renew the
+# lease again.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 with_library dying

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# A release before 0.3.0 keeps each name that was looked up. After an upgrade the idle ones are freed, and their memory is
-# returned. A later release hands over a table with reused places, which must not begin to grow.
+# A release before 0.3.0 keeps each name that was looked up. After an upgrade the unused names are freed, and their memory
+# is returned. A later release hands over a name table that already reuses its entries, and that table must not begin to
+# grow.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
 . "$lib_tree/tests/harness/names-lib.sh" || exit 1

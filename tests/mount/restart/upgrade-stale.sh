@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# --upgrade finds the right supervisor when that of an ended mount with the same device number is still there.
+# --upgrade finds the right supervisor, even while the supervisor of an ended mount with the same device number still
+# exists.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 need findmnt
 [ "$(id -u)" = 0 ] || skip "umount needs root"

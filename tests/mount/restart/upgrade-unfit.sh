@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Under the rules of 0.1.0 no session outlasts a slow load. Nor does a short --grace under any rules. So the upgrade is refused
-# while it would cost a lock.
+# An upgrade is refused while a slow load of the cluster's state would cost a lock. Under the rules of 0.1.0, no session
+# survives a slow load. A job with a short --grace does not survive one under any version of the rules.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 LOKT_RELEASE=8bc865d

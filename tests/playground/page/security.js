@@ -1,4 +1,4 @@
-// Logs in with each role, and drives each guard. The playground runs with --auth.
+// Logs in with each role, and operates each protection in the security panel. The playground runs with --auth.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { browser, errors, exceeds, sees, shoot, urls } from './browser.js';

@@ -1,4 +1,5 @@
-"""Stories about the system calls: the queue, conversions, and the owner of each kind of lock."""
+"""Stories about the system calls: the queue, conversions, and whether each kind of lock belongs to the open file or the
+process."""
 import os
 
 import twin
