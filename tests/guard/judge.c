@@ -1,4 +1,5 @@
-/* The judge knows what lokt-guard(7) promises of guard, and not its code. README.md lists its demands. */
+/* The judge checks each simulated run against the promises of lokt-guard(7), without knowledge of guard's code. README.md
+ * lists its checks. */
 #include <inttypes.h>
 #include <sys/wait.h>
 

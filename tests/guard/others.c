@@ -1,4 +1,5 @@
-/* The rest of what guard's sources call: clocks, messages and the facts of processes. */
+/* Stubs for the functions that guard's sources call and no other file of the simulator provides: clocks, messages and
+ * queries about processes. */
 #include <stdarg.h>
 #include <stdio.h>
 

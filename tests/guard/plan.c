@@ -1,4 +1,4 @@
-/* What a seed draws: guard's flags, the job, and the faults. */
+/* Draws the random scenario of a run from its seed: guard's flags, the job, and the faults. Also injects those faults. */
 #include <inttypes.h>
 
 #include "world.h"

@@ -47,7 +47,7 @@ int sim_usleep(useconds_t us);
 int sim_waitid(void);
 pid_t sim_waitpid(pid_t pid, int *status, int flags);
 
-/* Succeeds, for a call that has no effect here. */
+/* Does nothing and returns 0. It replaces the system calls that need no effect in the simulator. */
 int sim_nothing(int first, ...);
 
 #define _exit(code) sim_exit(code)

@@ -1,4 +1,5 @@
-/* The job, in the place of job.c, child.c and relay.c: a command, and perhaps a child that may outlast it. */
+/* The simulated job: a command, and perhaps a child that may outlast it. This file replaces guard's job.c, child.c and
+ * relay.c. */
 #include <errno.h>
 #include <sys/wait.h>
 

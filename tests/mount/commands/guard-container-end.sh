@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# guard ends the rest of its job only if the container certainly ends with guard.
+# After its command has ended, guard kills the job's other processes only if guard's exit certainly ends the container.
 # shellcheck disable=SC2016 # the inner shells expand them
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 

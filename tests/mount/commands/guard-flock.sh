@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A line of flock(1) runs under guard, or its first refusal shows a line that runs and takes the lock that was meant.
+# A command line of flock(1) also works with guard, or else guard's first error suggests a line that works and takes
+# the intended lock.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need flock

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Whether a job's background helpers keep the lock: after the exit codes 141, 129 and 143, and with --close.
-# A break names the processes that guard then kills.
+# Tests whether a job's background processes keep the lock: after the exit codes 141, 129 and 143, and with --close.
+# unlock --force and why name the processes that guard kills after a break.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
 

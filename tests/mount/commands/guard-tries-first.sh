@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# guard prepares for a wait only if its lock is in use, and the log does not show how it found that out.
+# guard first tries the lock without waiting, and prepares for a wait only if the lock is in use. That first try leaves no
+# denial in the log.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need strace

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# lokt guard --under-lease runs its command under the lease of its user and label. It keeps that lease, and leaves it afterwards.
+# lokt guard --under-lease runs its command under an existing lease of the same user and owner label. It renews that lease,
+# and does not release it afterwards.
 # shellcheck disable=SC2016 # the inner shells expand them
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1

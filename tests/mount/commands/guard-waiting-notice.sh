@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A grant that comes just as the notice "waiting" is due leaves no process behind. One would keep guard's pipes, and with
-# --grace its lock.
+# If the lock is granted just as guard starts the process that prints "waiting", that process must not stay behind. It
+# would keep guard's pipes open, and with --grace it would keep the lock.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need strace

@@ -1,5 +1,6 @@
-/* Has the outcome of a command logged while the rest of its job keeps the lock. On a cluster that waits for a commit. So it has
- * its own thread in the warden, and delays neither a renewal nor the notice of a loss. */
+/* The early outcome: if a command has ended while its descendants keep the lock, the warden has the command's outcome
+ * logged at once, before the release. In a cluster that request waits for a commit. So it runs in its own thread of the
+ * warden, where it delays neither a renewal nor the detection of a lost hold. */
 #ifndef TOOLS_EARLY_H
 #define TOOLS_EARLY_H
 
@@ -7,12 +8,14 @@
 
 struct early {
 	const struct duty *duty;
-	const struct watchdog *watchdog; /* for its mount and its name */
+	const struct watchdog *watchdog; /* supplies the mount and the lock's name */
 	uint32_t outcome;
-	_Atomic bool trying; /* the first attempt is on its way; watchdog::news announces its end */
+	/* True while the first attempt to send the outcome runs. watchdog::news becomes readable when that attempt ends. */
+	_Atomic bool trying;
 };
 
-/* Starts the thread. It retries until the daemon has answered or the process ends, and prints nothing. */
+/* Starts a thread that asks the daemon to log `outcome` now. The thread retries until the daemon has answered or the
+ * process ends, and prints nothing. */
 void early_start(struct early *early, uint32_t outcome);
 
 #endif

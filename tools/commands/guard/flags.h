@@ -14,22 +14,23 @@
 struct guard {
 	const char *where, *owner,
 		*on_lost;   /* the values of --mount, --owner and --on-lost, or NULL */
-	const char *reason; /* or NULL */
+	const char *reason; /* the value of --reason, or NULL */
 	struct mount mount;
 	struct request request;
 	char label[LABEL_ROOM];
 	struct duty duty;
 	bool quiet, reenter, under_lease, no_fork, exclusive;
-	char *shell[4];   /* the command of -c */
+	char *shell[4];   /* the argv that runs the string of -c: $SHELL, "-c", the string, NULL */
 	uint64_t refused; /* the exit code when the lock is not granted */
 };
 
-/* Reads and checks the command line. The mount is still to be found afterwards. Returns true
- * to continue, or false after --help or a usage error, with the exit code in `*code`. */
+/* Parses and checks guard's command line into `guard`. It does not look for the mount. Returns true to continue, or false
+ * after --help or a usage error, with the exit code in `*code`. */
 bool guard_parse(struct guard *guard, int argc, char **argv, int *code);
 
-/* For another command whose arguments are meant for guard. Says `why` with a line that guard takes, or what guard would
- * refuse in them. `argv` is as for args_parse(). Returns the exit code. */
+/* Prints a usage error for another command, such as `lokt lock`, that was given arguments meant for guard. The message is
+ * `why` and an equivalent line of `lokt guard`. If guard would refuse the arguments too, it is guard's own usage error.
+ * `argv` is as for args_parse(). Returns the exit code. */
 int guard_advise(const char *why, int argc, char **argv);
 
 #endif

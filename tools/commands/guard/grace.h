@@ -1,5 +1,6 @@
-/* How guard --grace takes its lock. On a single host an ordinary hold outlives any outage, once it has no TTL. In a cluster
- * the job needs a lease, which the other hosts respect without a session. renewer.h says how that is kept. */
+/* How guard --grace takes its lock, so that the job survives an outage. On a single host it takes an ordinary hold
+ * without a TTL, which outlives any outage. In a cluster it takes a lease, which the other hosts respect even after this
+ * host's session has expired. renewer.h says how that lease is renewed and released. */
 #ifndef TOOLS_GRACE_H
 #define TOOLS_GRACE_H
 

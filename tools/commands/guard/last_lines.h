@@ -6,8 +6,8 @@
 
 #include "client/kept.h"
 
-/* Writes the last lines of `data` that are not empty, as a terminal would leave them, without colours. It leaves out the
- * messages of skipped starts of `names`. */
+/* Copies the last non-empty lines of a job's output `data` to `out`, as a terminal would show them, without colours. It
+ * leaves out messages such as "lokt: a is held by …", which a refused guard of the locks `names` wrote to the same file. */
 void last_lines_pick(char out[KEPT_TEXT], const char *data, size_t len, const char *names);
 
 #endif

@@ -1,4 +1,5 @@
-/* Reads the end of a failed run's output back from guard's standard error, and keeps it: see client/kept.h. */
+/* Saves the last lines of a failed job's output, which it reads back from guard's standard error if that is a file.
+ * client/kept.h says where they are stored. */
 #ifndef TOOLS_TAIL_H
 #define TOOLS_TAIL_H
 
@@ -14,7 +15,8 @@ struct tail {
 /* Returns the size of standard error, or -1 if that is no regular file. It never waits for a file system. */
 int64_t tail_size(void);
 
-/* Keeps the last lines for each name that is watched. Call it after the release. It gives up after a second, and says nothing. */
+/* Saves the last lines that a failed job wrote to standard error, under each of its lock names that is watched. Call it
+ * after the release. It gives up after a second, and prints nothing. */
 void tail_keep(const struct duty *duty, struct tail tail);
 
 #endif

@@ -1,17 +1,21 @@
-/* The warden: the parent of guard's command, see duty.h. It stays for as long as the job needs the lock.
+/* The warden is the child of `lokt guard` and the parent of the command, see duty.h. It stays for as long as the job needs
+ * the lock. The job is the command and its descendants. The warden has its own descriptor of the hold, and what it does with
+ * that descriptor depends on how the command ends:
  *
- *	the command ends                      the warden
- *	by itself                             closes its descriptor, and watches the hold while descendants have theirs
- *	  beside a guard --reenter            does so once that guard has ended
- *	  before its --max-time, or if the    does so once no descendant is seen to have one, since the outcome may still change
- *	  hold has a deadline
- *	by a signal, or after one to end it   keeps its descriptor until all descendants have ended
- *	and the container ends with guard     kills all descendants, so that the lock is free before guard returns
- *	because guard is killed               kills all descendants, and keeps its descriptor until they have ended
+ * - The command exits by itself. The warden closes its descriptor, and watches the hold while descendants have theirs.
+ *   It closes the descriptor later in two cases:
+ *   - A nested guard --reenter still runs. The warden waits until that guard has ended.
+ *   - --max-time or a deadline of the hold may still turn the outcome into a failure. The warden waits until it finds no
+ *     descendant with a descriptor of the hold.
+ * - The command is killed by a signal, or exits after a signal that asked it to end. The warden keeps its descriptor
+ *   until all descendants have ended. command_note() in warden.c says which signals and exit codes count here.
+ * - The command ends, and guard's exit will end the container. The warden kills all descendants, so that the lock is free
+ *   before guard returns.
+ * - Guard is killed. The warden kills the whole job, and keeps its descriptor until the job has ended.
  *
- * If the rest of the job keeps the lock, the warden has the command's outcome logged before guard returns, see early.h.
+ * If descendants keep the lock, the warden has the command's outcome logged before guard returns, see early.h.
  *
- * warden_step() makes all its decisions, without a clock or a system call. warden_loop.c makes the calls. */
+ * warden_step() makes all decisions of the warden, without a clock or a system call. warden_loop.c makes the calls. */
 #ifndef TOOLS_WARDEN_H
 #define TOOLS_WARDEN_H
 
@@ -19,89 +23,139 @@
 #include "duty.h"
 #include "relay.h"
 
-/* The states of the command, the job, the hold, the early outcome and guard. phase_set() in warden.c has the table of their transitions. */
+/* The states of the warden's five state machines, which the prefixes name: the command, the job, the hold, the early
+ * outcome (see early.h) and the guard process. phase_set() in warden.c lists the allowed transitions. */
 enum phase {
 	COMMAND_RUNS,
 	COMMAND_STOPPED,
-	COMMAND_IN_DOUBT, /* it has died of SIGINT, which its group may have had too */
+	/* SIGINT has killed the command. The warden does not know yet whether the whole process group got that signal. */
+	COMMAND_IN_DOUBT,
 	COMMAND_ENDED,
-	JOB_LIVES,  /* it has had no SIGKILL */
-	JOB_KILLED, /* it gets SIGKILL again and again */
-	JOB_ASKED,  /* the last one left out a parent such as sudo */
-	JOB_IMMUNE, /* the last one could not be sent to some processes */
+	JOB_LIVES,  /* the warden has not sent SIGKILL to the job */
+	JOB_KILLED, /* the warden repeats SIGKILL until the job has ended */
+	JOB_ASKED,  /* the last round of SIGKILL sent SIGTERM instead to a parent such as sudo */
+	JOB_IMMUNE, /* the last round of SIGKILL could not signal some processes of the job */
 	HOLD_KEPT,
-	HOLD_TROUBLED, /* a check has failed, and guard was told */
+	HOLD_TROUBLED, /* a check of the hold has failed, and the warden has sent REPORT_TROUBLE */
 	HOLD_LOST,
 	EARLY_UNSENT,
-	EARLY_AWAITED, /* guard does not return yet */
-	EARLY_OVER,    /* it is logged, is being retried, or is not to be sent */
-	GUARD_WAITS,   /* for REPORT_ENDED */
-	GUARD_KNOWS,   /* it still forwards its last signals */
-	GUARD_LEAVES,  /* it exits as soon as the warden closes the channel */
+	EARLY_AWAITED, /* the early outcome is being sent, and guard must not return yet */
+	/* Guard need not wait for the early outcome. It is logged, is being retried, or is not to be sent. */
+	EARLY_OVER,
+	GUARD_WAITS,  /* guard waits for REPORT_ENDED */
+	GUARD_KNOWS,  /* guard was sent REPORT_ENDED, and may still forward its last signals */
+	GUARD_LEAVES, /* guard exits as soon as the warden closes the socket between them */
 	GUARD_GONE,
 };
 
-/* Times are milliseconds of CLOCK_BOOTTIME, or NEVER. */
+/* The state on which warden_step() decides. Its times are milliseconds of CLOCK_BOOTTIME, or NEVER if nothing is due. */
 struct warden {
 	const struct duty *duty;
 	enum phase command, job, hold, early, guard;
-	int64_t now_ms;         /* of the last event */
-	struct verdict verdict; /* likewise */
-	int code, signal;       /* of a command that has ended; the signal that killed it, or 0 */
-	unsigned immune;        /* how many processes make the job JOB_IMMUNE */
-	bool cut_short;         /* a fatal signal or --max-time has interrupted the job */
-	bool overtime;          /* --max-time has passed */
-	bool interrupted;       /* the last SIGINT has reached the command's group */
-	bool last;              /* the container ends with guard */
-	uint32_t outcome;       /* that is on its way, or OUTCOME_NONE */
-	int64_t kill_ms;        /* when to send the next SIGKILL */
-	int64_t stop_ms;        /* when to follow SIGTSTP with SIGSTOP */
-	int64_t search_ms; /* when to search again whether the job needs the warden's descriptor */
-	int64_t interval_ms; /* between that search and the one before it */
-	int64_t leave_ms;    /* when guard stops waiting for the rest of the job */
-	int64_t early_ms; /* when to send the early outcome, and then when to stop waiting for it */
-	int64_t catch_up_ms; /* until when the watchdog may confirm the hold after a pause */
+	int64_t now_ms;         /* the time of the last event that warden_step() got */
+	struct verdict verdict; /* what the watchdog knew of the hold at the last event */
+	/* Once the command has ended: its exit code (128+n after signal n), and the signal that killed it or 0. */
+	int code, signal;
+	unsigned immune;  /* how many processes the last round of SIGKILL could not signal */
+	bool cut_short;   /* the job did not end by itself: a signal or --max-time interrupted it */
+	bool overtime;    /* --max-time has passed */
+	bool interrupted; /* the last SIGINT reached the command's process group, as Ctrl-C does */
+	bool last;        /* guard's exit will end the container, and with it the job */
+	/* The outcome that the warden has handed to the watchdog. OUTCOME_NONE if there is none yet, or if it must be
+	 * reported again. */
+	uint32_t outcome;
+	int64_t kill_ms; /* when to send the job its next SIGKILL */
+	/* When to send SIGSTOP to a job whose command has not stopped for SIGTSTP. */
+	int64_t stop_ms;
+	/* When to search the job again for a process that needs the warden to keep its descriptor of the hold. */
+	int64_t search_ms;
+	/* The delay before the search at `search_ms`. It doubles with each search, up to a limit, and is 0 before the
+	 * first. */
+	int64_t interval_ms;
+	/* When guard may exit although processes of the job still run. If guard's exit ends the container, the warden
+	 * first kills them at this time. */
+	int64_t leave_ms;
+	/* In EARLY_UNSENT, the latest time to send the early outcome. In EARLY_AWAITED, when to stop waiting for the
+	 * daemon's answer. */
+	int64_t early_ms;
+	/* Until when the warden overlooks a passed deadline of the hold, so that the watchdog can confirm the hold after
+	 * a pause. */
+	int64_t catch_up_ms;
 };
 
 struct warden_event {
 	enum {
-		ON_SIGNAL,  /* signal, fatal: guard or the warden has received it */
-		ON_REACH,   /* signal, fatal: it is known who else has */
-		ON_COMMAND, /* status: of waitpid(2) */
-		ON_LEAVING, /* last: guard is about to exit */
-		ON_HANGUP,  /* guard has closed the channel */
-		ON_TIME,    /* childless: once in each turn */
-		ON_LEFTOVERS, /* childless, ended, releasing, running, trying: after it, without a command */
-		ON_KILLED,   /* survivors: of DO_KILL */
-		ON_SEARCHED, /* found: by DO_SEARCH */
+		/* Guard or the warden has received a signal, or SIGINT has killed the command. Uses `signal` and `fatal`. */
+		ON_SIGNAL,
+		/* The relay has found out which processes of the job got a signal directly. Uses `signal` and `fatal`. */
+		ON_REACH,
+		/* The command has stopped, continued or ended. `status` is from waitpid(2). */
+		ON_COMMAND,
+		/* Guard is about to exit. `last` is true if that ends the container. */
+		ON_LEAVING,
+		/* Guard has closed its socket to the warden: it has exited or was killed. */
+		ON_HANGUP,
+		/* Sent once in each turn of the warden's loop, to act on deadlines. `childless` is true if the warden has
+		 * no child left. */
+		ON_TIME,
+		/* Follows each ON_TIME once the command has ended, and describes the rest of the job. Uses `childless`,
+		 * `ended`, `releasing`, `running` and `trying`. */
+		ON_LEFTOVERS,
+		/* The result of DO_KILL. `survivors` are the processes that SIGKILL could not reach. */
+		ON_KILLED,
+		/* The result of DO_SEARCH. `found` is true if a process needs the warden to keep its descriptor. */
+		ON_SEARCHED,
 	} kind;
 	struct delivery signal;
-	bool fatal; /* the signal asks to end, and guard's caller does not ignore it */
+	/* True if the signal asks a process to end, as SIGTERM does, and guard was not started with that signal ignored. */
+	bool fatal;
 	int status;
 	bool last, found, childless;
-	bool ended, releasing; /* as job_has_ended() and job::release_ms say */
-	bool trying;           /* as early::trying */
-	unsigned running;      /* processes of a JOB_IMMUNE */
+	/* `ended` is the result of job_has_ended(). `releasing` is true if job_kill() has spared the renewer of a nested
+	 * guard, so that it can release its lease. */
+	bool ended, releasing;
+	bool trying;      /* the first attempt to send the early outcome has not returned yet */
+	unsigned running; /* in JOB_IMMUNE, how many processes of the job still run; else 0 */
 	struct survivors survivors;
 };
 
 struct warden_effect {
 	enum {
-		DO_SIGNAL,    /* sig, reach: send it to the processes of the job that lack it */
-		DO_FORWARD,   /* sig, reach: the same for the command alone */
-		DO_TERMINATE, /* job_ask_to_end() */
-		DO_KILL,      /* ask, pause: job_kill(), while the whole container pauses */
-		DO_SPARE,     /* take the processes without the hold's descriptor out of the job */
-		DO_SEARCH,    /* lock: for a guard --reenter, and for the hold's descriptor too */
-		DO_TELL,      /* report: with the survivors of this step's signals */
-		DO_WARN,      /* the same, if there are survivors */
-		DO_CHECK,     /* have the watchdog check the hold now */
-		DO_OUTCOME,   /* outcome: report it */
-		DO_EARLY,     /* outcome: early_start() */
-		DO_LET_GO,    /* close the hold's descriptor */
-		DO_REVIVE,    /* continue guard */
-		DO_DETACH,    /* close the channel, and all that guard's caller passed on */
-		DO_EXIT,      /* once the outcome is reported; it is the last effect */
+		/* Sends `sig` to each process of the job, except those that have had it according to `reach`. */
+		DO_SIGNAL,
+		/* Sends `sig` to the command alone, unless the command has had it according to `reach`. */
+		DO_FORWARD,
+		/* Sends SIGTERM to the job, with job_ask_to_end(). */
+		DO_TERMINATE,
+		/* Kills the job with job_kill(), and passes `ask` to that call. With `pause`, all other processes of the
+		 * container are stopped during the call. */
+		DO_KILL,
+		/* Takes the processes that lack the hold's descriptor out of the job, so that they are not killed. See
+		 * job_spare(). */
+		DO_SPARE,
+		/* Searches the job for a nested guard --reenter. With `lock`, also for any process that has the hold's
+		 * descriptor. */
+		DO_SEARCH,
+		/* Sends `report` to guard, or logs it if guard is gone. Adds the processes that this step's SIGTERM or
+		 * SIGKILL could not reach. */
+		DO_TELL,
+		/* Sends `report` as DO_TELL does, but only if this step's SIGTERM or SIGKILL could not reach some
+		 * process. */
+		DO_WARN,
+		/* Has the watchdog check the hold now. */
+		DO_CHECK,
+		/* Has the watchdog report `outcome` as the outcome of the hold. */
+		DO_OUTCOME,
+		/* Has `outcome` logged now, before the hold ends, with early_start(). */
+		DO_EARLY,
+		/* Has the watchdog close the warden's descriptor of the hold. */
+		DO_LET_GO,
+		/* Sends SIGCONT to guard, which may be stopped. */
+		DO_REVIVE,
+		/* Closes the socket to guard, and the descriptors that the warden inherited from guard's caller. */
+		DO_DETACH,
+		/* Ends the warden once the outcome is reported. No effect follows this one. */
+		DO_EXIT,
 	} kind;
 	int sig;
 	enum reach reach;
@@ -118,18 +172,21 @@ struct warden_effects {
 /* Returns the state of a warden whose command has just begun. */
 struct warden warden_make(const struct duty *duty);
 
-/* Handles an event at that time, and adds the effects to `fx`. Their results come back as events, after the last effect. */
+/* Updates `warden` for an event that happened at `now_ms`, and appends the actions to take to `fx`. The caller carries
+ * out all of them, and then passes their results back as the events ON_KILLED and ON_SEARCHED. */
 void warden_step(struct warden *warden, const struct warden_event *event, int64_t now_ms,
 	const struct verdict *verdict, struct warden_effects *fx);
 
-/* Returns when the next turn is due. verdict::deadline_ms is due as well, if warden_watches() is true. */
+/* warden_deadline() returns the time at which the warden's loop must next wake up, or NEVER. warden_watches() returns
+ * true if the loop must also wake up at the hold's deadline, verdict::deadline_ms. */
 int64_t warden_deadline(const struct warden *warden);
 bool warden_watches(const struct warden *warden);
 
 /* Returns true for a signal that asks a process to end. */
 bool signal_asks_to_end(int sig);
 
-/* Becomes the warden, in a new process. `channel` takes each struct report, and brings each struct order. */
+/* Runs the warden in a newly forked process: starts the command, and watches the job and its hold. `channel` is the
+ * socket to guard, on which the warden sends each struct report and receives each struct order. */
 _Noreturn void warden_run(const struct duty *duty, struct watchdog *watchdog,
 	const struct launch *launch, int channel);
 

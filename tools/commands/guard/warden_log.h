@@ -3,7 +3,8 @@
 #ifndef TOOLS_WARDEN_LOG_H
 #define TOOLS_WARDEN_LOG_H
 
-/* Has `text` written after the earlier messages, and returns at once. The message is lost if no thread can start. */
+/* Queues `text` for standard error and the system log, behind earlier messages, and returns at once. The message is lost
+ * if no thread can start. */
 void warden_log(const char *text);
 
 /* Waits until all messages are written, for up to TIMED_CALL_MS. */

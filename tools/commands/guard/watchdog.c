@@ -1,5 +1,6 @@
-/* See watchdog.h. An open file stays in an epoll set until its last descriptor is closed, in whatever process (epoll(7)). So
- * the set reports the loss of a hold that this process has let go, and shows when it was released. */
+/* See watchdog.h. An open file stays in an epoll set until its last descriptor is closed, in whatever process (epoll(7)).
+ * So the watchdog's epoll set still reports the loss of a hold after the warden has closed its own descriptor. The file
+ * leaves the set when the hold is released, which is how the watchdog notices the release. */
 #include "watchdog.h"
 
 #include <errno.h>

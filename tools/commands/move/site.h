@@ -7,10 +7,11 @@
 
 struct site {
 	struct mount mount;
-	const char *verb;           /* "export" or "import", for messages */
-	int renew, files, declared; /* descriptors of these three, or -1; owned */
-	cJSON *status;              /* status.json, with the bytes of its texts unchanged; owned */
-	cJSON *jobs;                /* jobs.json; NULL: the daemon is too old for it; owned */
+	const char *verb; /* "export" or "import", for messages */
+	/* Descriptors of the mount's file renew and its folders files/ and declared/, or -1; owned. */
+	int renew, files, declared;
+	cJSON *status; /* status.json, with the bytes of its texts unchanged; owned */
+	cJSON *jobs;   /* jobs.json; NULL: the daemon is too old for it; owned */
 };
 
 /* site.c */
@@ -23,13 +24,14 @@ void site_close(struct site *site);
 /* Reads the status and the jobs again. Returns false after a message. */
 bool site_read(struct site *site);
 
-/* Returns an array of the status, or a member of one of its objects. NULL: there is none. */
+/* Returns the member `key` of a JSON object, such as the mount's status, or NULL if there is none. */
 const cJSON *site_member(const cJSON *object, const char *key);
 
 /* Adds the leases, cooldowns and freezes in the status to an archive. */
 void site_terms(const struct site *site, struct archive *archive);
 
-/* Adds the watches that users have set to an archive, and the declared ones that are in trouble. Sorts the archive. */
+/* Adds the mount's watches to an archive, and sorts the archive. A watch that a declaration sets is added only if its job
+ * has failed or is overdue. */
 void site_watches(const struct site *site, struct archive *archive);
 
 /* Writes "1 freeze, 3 leases, 0 cooldowns and 7 files", for the items that are not skipped. Watches and declarations
@@ -45,14 +47,15 @@ bool site_declarations(const struct site *site, struct archive *archive);
 const char *declaration_conflict(
 	const struct site *site, const struct archive *archive, const struct declared_file *file);
 
-/* Creates those that the mount lacks. Call it last, since no limit binds them but they count towards some. Returns false after a
- * message. */
+/* Creates the archive's declarations that the mount lacks. Call it last in an import: no limit refuses a declaration, but
+ * declarations count towards limits that could refuse other items. Returns false after a message. */
 bool declarations_put(const struct site *site, const struct archive *archive);
 
 /* conflict.c */
 
-/* Sets `skipped`, `present` and `present_ms` for the items of an import. Returns CODE_OK if the rest fits into the mount, or another
- * exit code after naming the conflicts. Changes nothing in the mount. */
+/* Compares an import with the mount, and sets `skipped`, `present` and `present_ms` in the archive's items. Returns
+ * CODE_OK if the items that remain fit into the mount, or another exit code after printing the conflicts. Changes nothing
+ * in the mount. */
 int conflicts_find(const struct site *site, struct archive *archive);
 
 /* limits.c */
