@@ -101,7 +101,8 @@ static _Noreturn void loop_exit(struct loop *loop)
 		poll(fds, 2, loop->channel < 0 ? TIMED_CALL_MS : -1) != 0)
 		eventfd_read(watchdog->news, &count);
 	warden_log_flush();
-	if ((watchdog->undelivered || watchdog_is_reporting(watchdog) || alone) && fork() == 0) {
+	/* The thread sets `undelivered` before it stops reporting, so that is read second. */
+	if ((watchdog_is_reporting(watchdog) || watchdog->undelivered || alone) && fork() == 0) {
 		close(loop->channel);
 		courier_run(loop->watchdog, loop->duty->grace_ms);
 	}
