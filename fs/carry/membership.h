@@ -22,7 +22,7 @@ struct membership {
 	} persisted;
 	uint64_t mount;   /* random id of this mount; part of each of its session ids */
 	uint32_t ordinal; /* number of joins that this mount has attempted */
-	/* The protocol version that the cluster uses. An upgrade to a server that does not support this version is
+	/* The rules version that the cluster uses. An upgrade to a server that does not support this version is
 	 * refused. */
 	uint32_t rules;
 	/* True once this mount has begun to serve. If the mount joins again later, it does not overwrite the cluster's

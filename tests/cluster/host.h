@@ -78,7 +78,7 @@ void hosts_create(int count, uint32_t ttl_ms);
  * `host` joins first. Call this before the server of `host` starts. */
 void host_make_old(struct host *host, uint32_t rules);
 
-/* Simulates an upgrade of `host`, a struct host. Once its server is idle, restarts it with the newest protocol version. */
+/* Simulates an upgrade of `host`, a struct host. Once its server is idle, restarts it with the newest rules version. */
 void host_upgrade(void *host);
 
 /* Reboots `host` as a clone of the host whose configuration is `image`, with the same host name and host id. */

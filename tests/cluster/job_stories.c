@@ -1,5 +1,5 @@
 /* Tests of rules 52, 53 and 58 in fs/cluster/README.md: claims that take several slots, the outcomes of jobs, and retries.
- * The host h2 begins with protocol version 2. See story.h. */
+ * The host h2 begins with rules version 2. See story.h. */
 #include "core/view/obstacle.h"
 #include "fs/cluster/machine/machine.h"
 #include "story.h"

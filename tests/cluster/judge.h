@@ -128,7 +128,7 @@ void judge_idle(uint64_t time);
 
 /* judge_jobs.c: checks of the job records, against the model in tests/sim/fold.h */
 
-/* True if this run checks the job records. Set it before the cluster reaches protocol version 5, which introduces them. */
+/* True if this run checks the job records. Set it before the cluster reaches rules version 5, which introduces them. */
 extern bool jobs_judged;
 
 /* Resets the model of the job records. Called when `observer` is created. */
@@ -172,7 +172,7 @@ void trouble_judge_line(struct fold *fold, struct json line);
 void trouble_judge_outcome(
 	const struct fold *fold, const struct request *request, enum err err, uint64_t value);
 
-/* Checks that an audit line or a saved state uses nothing from a newer protocol version than that of `observer`. */
+/* Checks that an audit line or a saved state uses nothing from a newer rules version than that of `observer`. */
 void rules_check(struct json json);
 
 /* Returns true if `request`, which acknowledges or forgets a file in jobs/, refers to `job`. The file is NAME or

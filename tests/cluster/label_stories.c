@@ -1,5 +1,5 @@
 /* Test of rule 61 in fs/cluster/README.md: freeze labels, frozen prefixes, the option `ignore`, and holders' reasons. The
- * host h2 begins with protocol version 4. See story.h. */
+ * host h2 begins with rules version 4. See story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"
 

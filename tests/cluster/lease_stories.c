@@ -1,4 +1,4 @@
-/* Tests of rules 23 to 29 in fs/cluster/README.md, which came with protocol version 2. They cover waiting leases, `latest`
+/* Tests of rules 23 to 29 in fs/cluster/README.md, which came with rules version 2. They cover waiting leases, `latest`
  * and catching up, among others. See story.h. */
 #include "core/rules/hosts.h"
 #include "fs/cluster/machine/machine.h"

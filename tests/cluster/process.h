@@ -32,7 +32,7 @@ struct request {
 	uint64_t due;
 	uint64_t count; /* number of batches in etcd when the request was made */
 	struct answer answer;
-	/* Values at the time of the answer: `server` is host::servers, and `rules` is the cluster's protocol version. */
+	/* Values at the time of the answer: `server` is host::servers, and `rules` is the cluster's rules version. */
 	unsigned server, rules;
 
 	/* The next fields describe the hold of a granted request. `session` is the ordinal of the host's session at the
@@ -64,11 +64,11 @@ struct request {
 		struct session_id session;
 		bool decided, ok;
 		bool frozen; /* true if a freeze has refused the request */
-		/* True if the request needed a newer protocol version than the cluster had. */
+		/* True if the request needed a newer rules version than the cluster had. */
 		bool early;
-		/* True if the request has `ignore`, and the protocol version supports it. */
+		/* True if the request has `ignore`, and the rules version supports it. */
 		bool has_pass;
-		/* True if the request is marked as coming from `lokt guard`, and the protocol version supports that mark. */
+		/* True if the request is marked as coming from `lokt guard`, and the rules version supports that mark. */
 		bool has_mark;
 		uint64_t value;
 		uint64_t claim; /* claim id of the request in the session that decided it */

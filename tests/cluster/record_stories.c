@@ -1,4 +1,4 @@
-/* Test of rule 59 in fs/cluster/README.md: all hosts have the job records. The host h2 begins with protocol version 4. See
+/* Test of rule 59 in fs/cluster/README.md: all hosts have the job records. The host h2 begins with rules version 4. See
  * story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"

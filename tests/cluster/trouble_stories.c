@@ -1,5 +1,5 @@
 /* Test of rule 63 in fs/cluster/README.md: grants marked as those of `lokt guard`, outcomes reported before the release,
- * and acknowledgements. The host h2 begins with protocol version 5. See story.h. */
+ * and acknowledgements. The host h2 begins with rules version 5. See story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"
 

@@ -303,7 +303,7 @@ struct log_end log_end_of(const struct etcd_reply *reply);
 /* Returns true if `end` is the last batch that `machine` has applied, with the same number, revision and hash. */
 bool log_ends_with(struct log_end end, const struct machine *machine);
 
-/* Returns true if etcd has `batch` both in the key "log", where protocol version 1 expects it, and under a key of its own. A
+/* Returns true if etcd has `batch` both in the key "log", where rules version 1 expects it, and under a key of its own. A
  * sender without a session stores its batch both ways, because it cannot know the cluster's version. */
 bool batch_is_stored_twice(const struct batch *batch);
 

@@ -59,11 +59,11 @@ struct rules {
 	bool marks; /* a claim may say that it is a run of `lokt guard` */
 };
 
-/* Returns the feature flags of protocol version `version`. For a version newer than this host knows, returns the flags of
+/* Returns the feature flags of rules version `version`. For a version newer than this host knows, returns the flags of
  * the newest known version. */
 const struct rules *rules_row(uint32_t version);
 
-/* rules_version() returns the protocol version that is in force in `machine`. rules_of() returns that version's feature
+/* rules_version() returns the rules version that is in force in `machine`. rules_of() returns that version's feature
  * flags. */
 uint32_t rules_version(const struct machine *machine);
 const struct rules *rules_of(const struct machine *machine);

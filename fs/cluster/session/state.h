@@ -68,7 +68,7 @@ struct own_beat {
 	uint64_t sure_ns; /* when this host sent the last beat that extended its session */
 	char value[BEAT_LEN + 1];
 	struct log_end end; /* the end of the log when etcd stored the beat */
-	/* True if this host may send beats: the cluster's protocol version supported them when the host built its last
+	/* True if this host may send beats: the cluster's rules version supported them when the host built its last
 	 * batch. */
 	bool allowed;
 };

@@ -28,7 +28,7 @@ void upkeep_view(const struct cluster *cluster, struct text *text);
 
 /* Call this after applying `batch`. Computes a checkpoint if the batch has made one due and this host must store or check
  * it. Also notes whether `sender` reports the same hash for the checkpoint that this host wants to store. `differs` is
- * true if a live host's audit log differs from this host's. From protocol version 2 on, no report counts then. */
+ * true if a live host's audit log differs from this host's. From rules version 2 on, no report counts then. */
 void checkpoint_note(struct cluster *cluster, const struct session *sender,
 	const struct batch *batch, bool differs);
 
@@ -46,7 +46,7 @@ uint64_t checkpoint_hash(const struct cluster *cluster);
 
 /* migrate.c */
 
-/* Resets the progress of the migration from protocol version 1, which stored batches only in etcd's history. `pointer` is
+/* Resets the progress of the migration from rules version 1, which stored batches only in etcd's history. `pointer` is
  * the checkpoint pointer that a load has just read, and says whether the cluster still needs that history. */
 void migration_begin(struct cluster *cluster, const struct pointer *pointer);
 
@@ -56,7 +56,7 @@ void migration_begin(struct cluster *cluster, const struct pointer *pointer);
 void migration_note(
 	struct cluster *cluster, uint64_t count, bool has_entry, const struct rules *before);
 
-/* Returns true if this host should send a batch to advance the migration from protocol version 1. The batch either
+/* Returns true if this host should send a batch to advance the migration from rules version 1. The batch either
  * reports that this host has seen the version rise, or asks for the checkpoint that ends the migration. */
 bool migration_needs_batch(const struct cluster *cluster, const struct session *own);
 
