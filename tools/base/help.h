@@ -1,10 +1,10 @@
-/* The text of a command's --help. The completions in tools/share read its rows. */
+/* Prints a command's --help. The shell completions in tools/share parse the list of flags in that output. */
 #ifndef TOOLS_HELP_H
 #define TOOLS_HELP_H
 
 #include "args.h"
 
-/* Prints the usage, the example, the description and a row for each flag. */
+/* Prints a command's --help: the usage, the example, the description and a row for each flag. */
 void help_print(const struct args *args);
 
 #endif

@@ -1,4 +1,5 @@
-/* See interrupter.h. It uses SIGURG, which is ignored by default. An alarm(2) that the caller has inherited stays as it is. */
+/* See interrupter.h. The timer sends SIGURG, which is ignored by default. So it does not disturb an alarm(2) that the
+ * process has inherited. */
 #include "interrupter.h"
 
 #include <assert.h>

@@ -1,4 +1,4 @@
-/* A timer that interrupts the caller's system calls, so that a wait in the kernel ends with EINTR. */
+/* Provides a timer that interrupts the caller's blocking system calls, so that they fail with EINTR. */
 #ifndef TOOLS_INTERRUPTER_H
 #define TOOLS_INTERRUPTER_H
 
@@ -15,11 +15,12 @@ struct interrupter {
 	sigset_t mask;           /* the previous signal mask, which interrupter_stop() restores */
 };
 
-/* Sends the first interruption after `ms`, which is positive. They then repeat, since one may come just before the call that it
- * is meant for. Does nothing if the kernel refuses a timer. */
+/* Starts the timer. It interrupts the caller's system calls after `ms`, which must be positive, and then every 100 ms. It
+ * repeats because a signal may arrive just before the call blocks. Does nothing if the kernel cannot create a timer. */
 void interrupter_start(struct interrupter *interrupter, int64_t ms);
 
-/* Stops the timer if it runs, and restores the signal's action and the mask, which a command may inherit. */
+/* Stops the timer if it runs. Also restores the signal mask and the action of SIGURG, since child processes would inherit
+ * them. */
 void interrupter_stop(struct interrupter *interrupter);
 
 #endif

@@ -1,5 +1,5 @@
-/* A process that shares the caller's memory. Its start and its end cost a fraction of those after fork(2), and unlike a
- * thread it has signals and descriptors of its own. */
+/* Starts a child process that shares the caller's memory. Such a process starts and ends much faster than one from fork(2).
+ * Unlike a thread, it has its own signal handling and descriptors. */
 #ifndef TOOLS_SIBLING_H
 #define TOOLS_SIBLING_H
 

@@ -1,7 +1,8 @@
-/* How the command spells the path of a file in run/ or files/, which may have any bytes.
+/* Encodes the path of a file in run/ or files/ for printing, since such a path may contain any bytes.
  *
- * A path that is safe to print is spelt as it is. Any other is percent-encoded, its slashes too: run%2Fa%0Ab. Each path
- * has one spelling, so the command prints, compares and passes on spellings, and a user can paste them. */
+ * A path that is safe to print stays as it is. Any other is percent-encoded, including its slashes: run%2Fa%0Ab. The result
+ * is called the path's spelling. Each path has exactly one spelling, so lokt prints, compares and passes on spellings, and a
+ * user can paste them. */
 #ifndef TOOLS_SPELLING_H
 #define TOOLS_SPELLING_H
 

@@ -1,12 +1,12 @@
-/* Strings as values. Each has any length, is never NULL, and lasts until str_release(). So no caller needs a buffer or a free().
- * Without memory the program ends with a message. Only one thread may make them. */
+/* Builds temporary strings, so that callers need no buffer and no free(). A string may have any length, is never NULL, and
+ * lasts until str_release(). If memory runs out, the program exits with a message. Only one thread may use these functions. */
 #ifndef TOOLS_STR_H
 #define TOOLS_STR_H
 
 #include <stddef.h>
 #include <stdint.h>
 
-/* Returns the formatted text. */
+/* Formats like printf(3), and returns the result as a string that lasts until str_release(). */
 const char *str(const char *format, ...) __attribute__((format(printf, 1, 2), returns_nonnull));
 
 /* Returns the formatted text if the condition is true, or else "". */
@@ -21,13 +21,14 @@ const char *str_opt(const char *before, const char *text);
 /* Joins the non-empty strings of the NULL-terminated array `texts`, with `glue` between them. */
 const char *str_join_all(const char *glue, const char *const texts[]);
 
-/* Returns "s", unless the count is 1. */
+/* Returns the plural ending for `count`: "" for 1, and otherwise "s". */
 const char *str_plural(int64_t count);
 
-/* Returns a mark for str_release(). A loop that runs for long frees the strings of each turn. */
+/* Returns a mark, with which str_release() frees all strings that are made from now on. A long-running loop uses this to
+ * free the strings of each iteration. */
 const void *str_mark(void);
 
-/* Frees the strings that were made since the mark. */
+/* Frees the strings that were made since str_mark() returned `mark`. */
 void str_release(const void *mark);
 
 #endif

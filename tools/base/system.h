@@ -1,4 +1,4 @@
-/* Small services of the system: time, child processes, ports, mounts and files. */
+/* Wraps the system calls for sleeping, running child processes, checking ports, detaching mounts and handling files. */
 #ifndef TOOLS_SYSTEM_H
 #define TOOLS_SYSTEM_H
 

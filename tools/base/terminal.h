@@ -1,7 +1,7 @@
-/* ncurses, loaded at its first use. Include this in place of <ncurses.h>, and after <term.h>.
+/* Loads ncurses at its first use. Include this file in place of <ncurses.h>, and after <term.h>.
  *
- * Each ncurses symbol that Lokt uses needs a macro below. A symbol without a macro still works, but then every command
- * loads the library at its start. tests/lean.sh detects that. */
+ * Each ncurses symbol that Lokt uses needs a macro below. A symbol without a macro still works, but then every command loads
+ * the library at its start. tests/lean.sh detects that. */
 #ifndef TOOLS_TERMINAL_H
 #define TOOLS_TERMINAL_H
 
@@ -9,7 +9,7 @@
 
 #include "library.h"
 
-/* The variables of a reentrant ncurses are macros already. */
+/* A reentrant ncurses is not loaded lazily, because its variables are already macros and cannot be redefined below. */
 #if !defined(LOKT_STATIC) && !NCURSES_REENTRANT
 #define FROM_CURSES(name) LIBRARY_ITEM(LIBRARY_FILE("libncursesw", NCURSES_VERSION_MAJOR), name)
 
@@ -59,7 +59,7 @@
 #define wrefresh FROM_CURSES(wrefresh)
 #define wvline FROM_CURSES(wvline)
 
-#ifndef wattrset /* a macro, unless the library's windows are opaque */
+#ifndef wattrset /* ncurses defines wattrset as a macro itself, unless its WINDOW type is opaque */
 #define wattrset FROM_CURSES(wattrset)
 #endif
 #endif

@@ -1,4 +1,5 @@
-/* The user of this command, as the daemon names it in the status. rights.h has what it may do. */
+/* Identifies the caller, which is the user who runs this command, and recognizes the caller's holds in a status. rights.h
+ * says what the caller may do. */
 #ifndef TOOLS_CALLER_H
 #define TOOLS_CALLER_H
 
@@ -24,15 +25,16 @@ void caller_find(struct caller *caller, const struct mount *mount, const char *l
 /* Returns true if a holder, freeze, cooldown or file of the status belongs to the caller's user. */
 bool caller_is_user(const struct caller *caller, const cJSON *item);
 
-/* Returns true if a hold has both the caller's user and the caller's owner label. The lease of a `guard --grace` that was
- * started with that label counts too. The user alone is not enough, because several agents may share one user. */
+/* Returns true if `holder` has both the caller's uid and the caller's owner label. The uid alone is not enough, because
+ * several agents may share one account. It also returns true for the lease of a `guard --grace` that was started with that
+ * owner label. */
 bool caller_runs(const struct caller *caller, const cJSON *holder);
 
-/* Returns the caller's lease among the holders in a name's status, or NULL. An owner label can have two spellings (see
- * label.h), and a pool may have a lease under each. The lease with the caller's own spelling is then preferred. */
+/* Returns the caller's lease among the holders in a lock's status, or NULL. A pool may have two such leases, since 0.4.0
+ * spelt some owner labels differently (see label.h). The lease whose label equals caller::owner is then preferred. */
 const cJSON *caller_lease(const struct caller *caller, const cJSON *status);
 
-/* Returns true if a holder or a waiter is the lease of a guard --grace. Its pid is that of the guard. */
+/* Returns true if this holder or waiter is a lease of `lokt guard --grace`. The "pid" of such a lease is the guard's. */
 bool holder_has_grace(const cJSON *holder);
 
 #endif

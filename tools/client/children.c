@@ -1,5 +1,5 @@
-/* See children.h. A kernel with CONFIG_PROC_CHILDREN lists the children of each thread. On any other, all processes are
- * asked for their parent. */
+/* See children.h. A kernel with CONFIG_PROC_CHILDREN lists the children of each thread in /proc. On other kernels, this file
+ * finds the children by reading the parent of every process. */
 #include "children.h"
 
 #include <dirent.h>

@@ -1,4 +1,4 @@
-/* The children and descendants of processes, numbered as in /proc. */
+/* Lists the children and descendants of processes. All pids are those that /proc shows. */
 #ifndef TOOLS_CHILDREN_H
 #define TOOLS_CHILDREN_H
 

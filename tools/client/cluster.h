@@ -1,4 +1,5 @@
-/* The hosts of a cluster, as the status and the log name them. All of this is also safe to call on a single host. */
+/* Answers questions about a cluster's hosts from the status and the audit log, and checks that a status is current. All
+ * functions are also safe to call without a cluster. */
 #ifndef TOOLS_CLUSTER_H
 #define TOOLS_CLUSTER_H
 
@@ -10,7 +11,7 @@
 
 struct mount;
 
-#define CLUSTER_TEXT 512 /* room for cluster_trouble() */
+#define CLUSTER_TEXT 512 /* the buffer size for cluster_trouble() */
 
 /* Returns the host of a holder, waiter, freeze, file or event. Returns NULL on a single host. */
 const char *host_of(const cJSON *item);
@@ -19,10 +20,11 @@ const char *host_of(const cJSON *item);
  * host. */
 void host_append(char *out, size_t room, const cJSON *item);
 
-/* Returns true if the pid of an item in the status means nothing on this machine. */
+/* Returns true if the status marks `item`, such as a holder, as not "local". Its pid then means nothing on this machine. */
 bool host_is_remote(const cJSON *item);
 
-/* Returns true if an item of the status, such as a lease, comes from a host whose name differs from this host's name. */
+/* Returns true if `item`, such as a lease in the status, comes from another host. It compares host names, so an item from
+ * before this host's reboot still counts as this host's. */
 bool host_is_other(const struct mount *mount, const cJSON *item);
 
 /* Returns true if `name` is this host's name in the cluster. `cluster` is the object "cluster" of status.json. */
@@ -31,10 +33,10 @@ bool cluster_is_own_name(const cJSON *cluster, const char *name);
 /* Returns the object "cluster" of status.json, which the caller deletes. Returns NULL if there is none. */
 cJSON *cluster_read(const struct mount *mount);
 
-/* Finds out whether the mount is a cluster's. Returns 0 or an errno. */
+/* Sets `*cluster` to true if the mount is part of a cluster. Returns 0 or an errno. */
 int cluster_detect(const struct mount *mount, bool *cluster);
 
-/* Returns the host with this session number, or NULL. */
+/* Returns the host in the status object `cluster` whose session has the number `id`, or NULL. */
 const cJSON *cluster_host(const cJSON *cluster, int64_t id);
 
 /* Returns the time until the session of a host ends, if the host stays silent. */
@@ -50,38 +52,39 @@ bool cluster_has_name(const cJSON *cluster, const char *name);
 /* Returns true if the host of a holder or a file has left the cluster: no host with that name has a session. */
 bool host_has_left(const struct mount *mount, const cJSON *item);
 
-/* Returns true if this host has never loaded the cluster's state from etcd: it is still loading, or it ended before it had
- * loaded. */
+/* Returns true if this host has never loaded the cluster's state from etcd. The host is either still loading, or has stopped
+ * before the load was complete. */
 bool cluster_is_unread(const cJSON *cluster);
 
-/* Writes why this host does not serve, and how old its state is. Returns false if it serves, or `cluster` is NULL. */
+/* Writes why this host is not serving, and the age of its copy of the cluster's state. Returns false if the host is serving,
+ * or `cluster` is NULL. */
 bool cluster_trouble(char out[CLUSTER_TEXT], const cJSON *cluster);
 
-/* Warns on standard error if this host does not serve, and says why. If it serves, warns in one line of any silent hosts. */
+/* Warns on standard error if this host is not serving, and says why. Otherwise it warns if other hosts are silent. */
 void cluster_warn(const cJSON *cluster);
 
 /* Reads the mount's cluster status, and warns on standard error if this host does not serve or other hosts are silent. */
 void cluster_warn_mount(const struct mount *mount);
 
-/* Synchronizes this host with etcd. Waits up to TIMED_CALL_MS until the host has committed its own earlier releases, and
- * has received all that other hosts have committed. The call itself commits nothing, unless the daemon is old. Returns 0 or
- * an errno. */
+/* Waits up to TIMED_CALL_MS until this host is in sync with etcd: its earlier releases are committed, and it has received
+ * all commits of other hosts. The call itself commits nothing, except with an old daemon. Returns 0 or an errno. */
 int cluster_catch_up(const struct mount *mount, const char *names);
 
-/* Reports that the state of `names` is unknown, because this host could not catch up. */
+/* Prints that the state of the locks `names` is unknown, because this host could not sync with etcd. `err` is the errno of
+ * that failure. */
 void cluster_doubt_say(const struct mount *mount, const char *names, int err);
 
-/* Whether the status of a mount is current. */
+/* The result of cluster_confirm(), which says whether the mount's status is up to date. */
 enum currency {
 	CURRENT_ALONE,     /* the mount is a single host, whose status is always current */
-	CURRENT_CONFIRMED, /* the status now shows all that any host did before cluster_confirm() */
+	CURRENT_CONFIRMED, /* the status has all changes that any host made before the call */
 	/* The status may be stale; the cause has been printed, and the caller must exit with CODE_ERROR. */
 	CURRENT_UNKNOWN,
 };
 
-/* Makes sure that the mount's status is current, through cluster_catch_up(). Call it before the status of `names` decides a
- * verdict or an exit code: a host that is cut off still shows its last state, and reports "serving" for some seconds. A
- * host without a session gets CURRENT_UNKNOWN at once. */
+/* Brings this host's status up to date with etcd, and returns whether that worked. Call it before the status of `names`
+ * decides an answer or an exit code, because a host that is cut off still shows its last state as "serving" for some
+ * seconds. Returns CURRENT_UNKNOWN at once if the host has no session. */
 enum currency cluster_confirm(const struct mount *mount, const char *names);
 
 #endif

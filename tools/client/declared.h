@@ -1,5 +1,5 @@
-/* Helpers for a declaration in JSON: the object "declared" of a name's status, or an element of the array "declared" in
- * jobs.json. */
+/* Reads a declaration's rights, size and description. The argument `declared` is the object "declared" of a lock's status,
+ * or an element of the array "declared" in jobs.json. */
 #ifndef TOOLS_DECLARED_H
 #define TOOLS_DECLARED_H
 
@@ -26,7 +26,8 @@ struct who declared_takers(const cJSON *declared);
 /* Returns, as text, who may freeze the locks that a declaration governs: "root", or "maria and group web". */
 struct who declared_freezers(const cJSON *declared);
 
-/* Returns ", the declaration's owner maria", for a list of those who have an admin's rights. Returns "" for NULL. */
+/* Returns a text such as ", the declaration's owner maria", which a message appends to its list of who may act. Returns ""
+ * if `declared` is NULL. */
 struct who declared_owner_clause(const cJSON *declared);
 
 /* Returns true if the user `uid` may take a declaration's locks, judged by the Unix groups in the user database. Also
@@ -48,8 +49,8 @@ bool declared_bars(const struct mount *mount, const char *name);
 /* Asks the mount for the declared number of slots of `name`. Returns 0 if none is declared, or -1 with errno set. */
 int64_t declared_size(const struct mount *mount, const char *name);
 
-/* If request::adapts is set, copies the declared number of slots of the request's name into request::slots. Returns true if
- * that has changed the request. */
+/* Sets request::slots to the number of slots that is declared for the requested lock. Does nothing unless request::adapts is
+ * set, which means that the user has not chosen the number. Returns true if the request has changed. */
 bool declared_size_adopt(const struct mount *mount, struct request *request);
 
 #endif

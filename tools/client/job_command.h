@@ -1,4 +1,4 @@
-/* The command that a holder or waiter runs, for a column of a table. */
+/* Finds the command line that a holder or waiter runs, and shortens it for a column of a table. */
 #ifndef TOOLS_JOB_COMMAND_H
 #define TOOLS_JOB_COMMAND_H
 

@@ -9,27 +9,27 @@
 
 struct mount;
 
-/* Searches /proc for the processes that have inherited a hold, as far as the caller can see them. `status` is that of one
- * lock or of all. Each holder whose opener has ended or closed the descriptor gets a member "keepers" with their pids, the
- * oldest first. The holders of one lock share these arrays, so do not change or detach them. No request goes to the
- * mount. */
+/* Searches /proc for the processes that have inherited a hold, and adds their pids to the holder as the array "keepers",
+ * oldest first. This applies to each holder in `status` whose original process has ended or closed the descriptor. `status`
+ * may cover one lock or all. The holders of one lock share these arrays, so do not change or detach them. No request goes to
+ * the mount. */
 void keepers_find(const struct mount *mount, cJSON *status);
 
-/* Returns the pid of the oldest process that has inherited this hold, from the "keepers" that keepers_find() has added.
- * Returns 0 if no such process is visible, or the opener still has the hold. */
+/* Returns the pid of the oldest process that has inherited this hold. Call keepers_find() first. Returns 0 if no such
+ * process is visible, or if the process that took the lock still has it. */
 int64_t keeper_first(const cJSON *holder);
 
-/* Returns the process of this host that has a hold or waits now. Returns 0 if it is on another host, has ended or is hidden.
- * A lease has a process only while a guard --grace keeps it. */
+/* Returns the pid of the local process behind the holder or waiter `item`. Returns 0 if the process is on another host, has
+ * ended or is hidden. Also returns 0 for a granted lease, unless a running `lokt guard --grace` has taken the lease. */
 int64_t keeper_local(const cJSON *item);
 
-/* Returns an array of the visible processes that opened a file of the mount by this path; the caller deletes it. /proc
- * does not show which of them has the lock. */
+/* Returns a JSON array with the pids of the other visible processes that have the file `path` of the mount open. The caller
+ * deletes it. /proc does not show which of them has the lock. */
 cJSON *openers_find(const struct mount *mount, const char *path);
 
-/* For a flock whose locking process has ended, adds the processes that inherited the lock to the status's "holder", as
- * "keepers". They come from the file's "open_by". Adds nothing if a process that neither holds nor waits has also opened
- * the file, because that process cannot be told from a keeper. */
+/* Finds the processes that have inherited a flock(2) lock from a process that has ended, and adds their pids to the status's
+ * "holder" as "keepers". Adds nothing if an unrelated process has also opened the file, because that process would look like
+ * one of them. */
 void keepers_find_flock(cJSON *status);
 
 #endif

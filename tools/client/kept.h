@@ -1,5 +1,6 @@
-/* The saved output of a failed run: one small file below ~/.cache/lokt for each host, mount and name. guard writes it, and
- * only `lokt why` shows it. A home folder may hang, so call these functions through timed_call(). */
+/* Saves and reads the last error output of a failed run. There is one small file below ~/.cache/lokt for each host, mount
+ * and lock name. `lokt guard` writes it, and only `lokt why` shows it. Access to a home folder may hang, so call these
+ * functions through timed_call(). */
 #ifndef TOOLS_KEPT_H
 #define TOOLS_KEPT_H
 
@@ -14,9 +15,9 @@ struct mount;
 #define KEPT_FILE 512
 #define KEPT_TEXT (KEPT_LINES * KEPT_LINE + 1)
 
-/* What the run's standard error was. The files store these letters. */
+/* Where the standard error of a job's run went. The cache file with the run's output stores the value as a letter. */
 enum sink {
-	SINK_FILE = 'f',   /* standard error was a file; only this sink has saved lines */
+	SINK_FILE = 'f',   /* standard error was a file; only in this case are lines of it saved */
 	SINK_STILL = 's',  /* standard error was a file that did not grow during the run */
 	SINK_CUT = 'c',    /* standard error was a file that shrank during the run */
 	SINK_CLOSED = 'x', /* standard error was a file that the job's user cannot read */
@@ -33,7 +34,7 @@ struct kept {
 	 * tokens. */
 	int64_t start_ms;
 	enum sink sink;
-	char file[KEPT_FILE];  /* the path of the run's standard error; "" if it has none */
+	char file[KEPT_FILE];  /* the file to which the run's standard error went; "": none */
 	char lines[KEPT_TEXT]; /* the run's last lines of output, each with its newline */
 };
 

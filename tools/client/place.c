@@ -1,4 +1,4 @@
-/* See place.h. A runtime names the cgroup of a container in one of two ways, in version 1 and 2 of cgroups alike:
+/* See place.h. A container runtime names the cgroup of a container in one of two ways, in version 1 and 2 of cgroups alike:
  *
  *	            by itself                        through systemd
  *	Docker      /docker/ID                       docker-ID.scope

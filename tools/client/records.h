@@ -1,4 +1,5 @@
-/* The daemon's records of jobs, in jobs.json and jobs/NAME. A job is the runs of one name by one user. */
+/* Reads and changes the daemon's job records, which are in jobs.json and jobs/NAME. A job consists of one user's runs under
+ * one lock name. */
 #ifndef TOOLS_RECORDS_H
 #define TOOLS_RECORDS_H
 
@@ -9,18 +10,19 @@
 
 struct mount;
 
-#define RECORDS_TEXT 1024 /* room for records_lack() */
+#define RECORDS_TEXT 1024 /* the buffer size for records_lack() */
 #define RECORDS_ANY_USER (-1)
 
-/* Returns jobs.json, or with a name jobs/NAME. The caller deletes it. Returns NULL with errno set: ENOENT if the daemon is
- * too old, or if the name has no record. Only in that last case does a cluster's host wait for etcd. */
+/* Reads and parses jobs/NAME, or jobs.json if `name` is NULL. The caller deletes the result. Returns NULL with errno set on
+ * failure. ENOENT means that the daemon is too old, or that the name has no record. In a cluster, the call waits for etcd
+ * only if the name has no record. */
 cJSON *records_read(const struct mount *mount, const char *name);
 
-/* Returns false if the daemon is of a release that keeps no records. */
+/* Returns false if the daemon is too old to keep job records. */
 bool records_are_offered(const struct mount *mount);
 
-/* Returns true if the mount keeps job records, judged by the rules version in its status. A cluster keeps none while one of
- * its hosts runs an old loktfs. */
+/* Returns true if the mount with this `status` keeps job records. A cluster keeps none while any of its hosts runs an old
+ * loktfs. */
 bool records_are_kept(const cJSON *status);
 
 /* Returns true if the mount cannot provide job records, and then writes why and what to do. `records` is jobs.json, or NULL
@@ -28,27 +30,28 @@ bool records_are_kept(const cJSON *status);
 bool records_lack(char out[RECORDS_TEXT], const struct mount *mount, const cJSON *records,
 	const cJSON *cluster);
 
-/* Returns true if the daemon or a host is too old for acknowledgements and for changes to a single user's record. It then
- * writes why, and what to do. It asks the mount, and returns false if the mount does not answer. */
+/* Returns true if the daemon or a cluster host is too old to acknowledge a job's trouble, or to change the job record of a
+ * single user. In that case it writes the cause and the remedy to `out`. Returns false if the mount does not answer. */
 bool records_lack_acks(char out[RECORDS_TEXT], const struct mount *mount);
 
-/* Returns the record of `name` in which a watch for the user `uid` would be: the record of a declared watch if there is
- * one, or else that user's own record, or NULL. */
+/* Returns the job record that decides when the job `name` of the user `uid` is overdue. That is the record of a declaration
+ * with an overdue time if there is one, or else the user's own record. Returns NULL if `records` has neither. */
 const cJSON *records_find(const cJSON *records, const char *name, int64_t uid);
 
-/* Returns the number of records in jobs.json that have a watch. `records` may be NULL. */
+/* Returns the number of watched jobs in jobs.json, which are those with an overdue time. `records` may be NULL. */
 int records_count_watches(const cJSON *records);
 
-/* Returns a member that is a time, in milliseconds since 1970, or 0 if it is null or missing. */
+/* Returns the timestamp in the member `key` of `object`, in milliseconds since 1970. Returns 0 if it is null or missing. */
 int64_t record_time_ms(const cJSON *object, const char *key);
 
-/* Removes the caller's job record of `name`, or for an admin the records of all users. A `uid` other than RECORDS_ANY_USER
- * selects only that user's record. Returns 0 or an errno: ENOENT if the name has no record, EPERM if only other users have
- * one. */
+/* Removes the record of the job `name` of the user `uid`. RECORDS_ANY_USER selects the caller's own record, or all users'
+ * records if the caller is an admin. Returns 0 or an errno: ENOENT if the name has no record, EPERM if only other users have
+ * a record. */
 int records_forget(const struct mount *mount, const char *name, int64_t uid);
 
-/* Acknowledges that the job `name` is in trouble. `uid` selects one user's record, or with RECORDS_ANY_USER all that the
- * caller may acknowledge. Returns 0 or an errno: ENOENT if the name has no record, EPERM if the caller lacks the right. */
+/* Acknowledges that the job `name` of the user `uid` is not healthy. With RECORDS_ANY_USER it does so for every user whose
+ * job the caller may acknowledge. Returns 0 or an errno: ENOENT if the name has no record, EPERM if the caller lacks the
+ * right. */
 int records_ack(const struct mount *mount, const char *name, int64_t uid);
 
 #endif

@@ -1,5 +1,6 @@
-/* How to bring back a mount that is dead or missing. A mount with another state directory would grant every held lock
- * again, so the advice is to start it the way it is set up: by its systemd unit, by its line in /etc/fstab, or by lokt mount. */
+/* Advises how to restart a mount that is dead or missing. The advice follows the mount's configuration: its systemd unit,
+ * its line in /etc/fstab, or `lokt mount`. Any other way might use a different state directory, and the new mount would then
+ * grant locks that are still held. */
 #ifndef TOOLS_REMOUNT_H
 #define TOOLS_REMOUNT_H
 

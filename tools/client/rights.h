@@ -1,5 +1,5 @@
-/* What the daemon says that the user of this command may do. lokt has no rules of its own about that. This is for advice: the
- * daemon decides again at each request. */
+/* Reads from the daemon's answers what the user of this command may do. The results serve only for advice, since the daemon
+ * checks the rights again at each request. The lokt command has no access rules of its own. */
 #ifndef TOOLS_RIGHTS_H
 #define TOOLS_RIGHTS_H
 
@@ -10,14 +10,15 @@
 struct caller;
 struct mount;
 
-/* The roles of lokt(5), "Rights". Each may do all that those before it may. */
+/* A user's role under a declaration; see "Rights" in lokt(5). Each role includes the rights of the roles listed before it. */
 enum role {
 	ROLE_STRANGER,
-	/* A daemon before 0.6.0 reports no role. The caller is neither an admin nor the declaration's owner. */
+	/* The daemon is older than 0.6.0 and reports no role. It is only known that the caller is neither an admin nor the
+	 * declaration's owner. */
 	ROLE_UNKNOWN,
-	ROLE_GUEST,  /* may take the lock, as everybody may without a declaration */
+	ROLE_GUEST,  /* may only take the lock; the usual role if the lock has no declaration */
 	ROLE_MEMBER, /* may take and freeze the lock, and acknowledge its jobs */
-	/* The declaration's owner. It has a member's rights, and may also break the lock's holds and forget its jobs. */
+	/* The declaration's owner. This user may do all that ROLE_MEMBER may, and also break holds and remove job records. */
 	ROLE_OWNER,
 	ROLE_ADMIN,
 };
@@ -25,20 +26,21 @@ enum role {
 /* What a user may do about a freeze. */
 enum freeze_right { FREEZE_OBEY, FREEZE_PASS, FREEZE_LIFT };
 
-/* Returns true if the caller is an admin: root, the mount's owner, or a member of the Unix group in admins=. In a read-only
- * view of the mount, and with a daemon before 0.5.0, it recognizes only root and the mount's owner. */
+/* Returns true if the caller is an admin: root, the mount's owner, or a member of the Unix group in the mount option
+ * admins=. That group is not recognized in a sandbox that makes the mount read-only, or with a daemon before 0.5.0. */
 bool rights_are_admins(const struct mount *mount, const struct caller *caller);
 
-/* Returns the caller's role for a name or path, given the "declared" of its status or NULL. */
+/* Returns the caller's role for a lock. `declared` is the member "declared" of the lock's status, or NULL if there is none. */
 enum role rights_role(
 	const struct mount *mount, const struct caller *caller, const cJSON *declared);
 
-/* Returns true if the daemon says that the caller may not take a name. The argument is the member "declared" of its status. */
+/* Returns true if the daemon says that the caller may not take a lock. `declared` is the member "declared" of the lock's
+ * status. */
 bool rights_lack(const cJSON *declared);
 
-/* Returns whether the caller may lift `freeze`, may pass it, or must obey it. The daemon reports that in the status of a
- * name. For a freeze from status.json, and with a daemon before 0.6.0, the answer is FREEZE_LIFT for admins and the
- * freeze's own user, and otherwise FREEZE_OBEY. */
+/* Returns whether the caller may lift `freeze`, may take the lock in spite of it, or must obey it. The daemon gives this
+ * answer only in the status of a single lock, and only from 0.6.0 on. Without that answer, admins and the user who set the
+ * freeze get FREEZE_LIFT, and all others FREEZE_OBEY. */
 enum freeze_right rights_to_freeze(
 	const struct caller *caller, enum role role, const cJSON *freeze);
 

@@ -1,22 +1,24 @@
-/* Helps to read a saved copy of the log. Editors, Windows and other tools add bytes around its lines, or rewrite the
- * lines. */
+/* Helps to verify a saved copy of the audit log that an editor or another tool has changed. It trims the bytes that such
+ * tools add around a line, and explains why a line fails its check. */
 #ifndef TOOLS_SAVED_H
 #define TOOLS_SAVED_H
 
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Removes a UTF-8 byte-order mark and the white space around a terminated line, in place. No hash covers those bytes.
- * Returns the new beginning, and updates `*len`. */
+/* Trims white space and a UTF-8 byte-order mark from a NUL-terminated line of the audit log, in place. The line's hash does
+ * not cover those bytes. Returns the new start of the line, and updates `*len`. */
 char *saved_trim(char *line, size_t *len);
 
-/* Returns true if a line begins as an event does, and lacks the end of one. */
+/* Returns true if a line of the audit log looks truncated: it begins with '{' but does not end with '}'. */
 bool saved_is_cut(const char *line, size_t len);
 
-/* Returns why a line does not end with a hash, with the remedy if the cause is known. */
+/* Returns a message that explains why a line of a saved audit log does not end with its hash. The message includes the
+ * remedy if the cause is known. */
 const char *saved_fault(const char *line, size_t len);
 
-/* Returns a likely harmless cause of a wrong hash, to be appended to the message, or "". */
+/* Guesses a harmless reason why a line of a saved audit log has the wrong hash, such as a changed encoding. Returns text to
+ * append to the error message, or "". */
 const char *saved_hint(const char *line);
 
 #endif

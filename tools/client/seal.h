@@ -1,4 +1,5 @@
-/* Checks single lines of a chain as core/base/chain.h writes it: those of the log and those of the mosaic's ledger. */
+/* Adds and checks the hash of a single line in a hash chain (see core/base/chain.h). The audit log and the ledger of the
+ * mosaic demo are such chains. */
 #ifndef TOOLS_SEAL_H
 #define TOOLS_SEAL_H
 

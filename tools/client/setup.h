@@ -1,4 +1,5 @@
-/* How a mount is set up on this system: by an instance of the unit loktfs@, or by a line of /etc/fstab. No daemon is asked. */
+/* Finds out how a mount is configured on this system: by the systemd unit loktfs@, by /etc/fstab, or by `lokt mount`. It
+ * sends no request to a daemon. */
 #ifndef TOOLS_SETUP_H
 #define TOOLS_SETUP_H
 
@@ -6,64 +7,70 @@
 #include <stdbool.h>
 
 #define SETUP_UNIT "loktfs@"
-/* The folder that has the state directory of each instance of the systemd unit loktfs@. */
+/* The parent folder of the state directories of the mounts that the systemd unit loktfs@ starts. */
 #define SETUP_STATES "/var/lib/lokt/"
 #define SETUP_POINT "/mnt/lokt" /* root's default mount point */
 /* The default mount point of users other than root, relative to their home folder. */
 #define SETUP_OWN_POINT "/.local/mnt/lokt"
 
-/* The ways in which a mount can be set up. If several apply, the first after SETUP_NONE wins. */
+/* The ways in which a mount can be configured on this system. If several apply, the first one after SETUP_NONE counts. */
 enum setup_kind {
 	SETUP_NONE,
-	SETUP_ENABLED, /* an instance of the unit loktfs@ is enabled or running */
+	SETUP_ENABLED, /* an instance of the systemd unit loktfs@ is enabled or running */
 	SETUP_FSTAB,
-	SETUP_NOTED,  /* root has run lokt mount, and not lokt unmount */
-	SETUP_EDITED, /* an instance of the unit loktfs@ has a drop-in file, and nothing more */
-	SETUP_STATE,  /* only the state directory of an instance of loktfs@ exists */
+	SETUP_NOTED, /* root has run `lokt mount`, and no `lokt unmount` since */
+	/* The systemd unit loktfs@ has a drop-in file for the mount, but is neither enabled nor running. */
+	SETUP_EDITED,
+	SETUP_STATE, /* only a state directory is left from a mount of the systemd unit loktfs@ */
 };
 
 struct setup {
 	enum setup_kind kind;
-	char path[PATH_MAX];  /* the path that the search was for, made absolute; "": any mount */
+	char path[PATH_MAX];  /* the absolute path whose mount was searched for; "": any mount */
 	char point[PATH_MAX]; /* the mount point that was found */
-	/* The unit's instance, such as loktfs@mnt-lokt, or for SETUP_FSTAB the mount point as /etc/fstab spells it. */
+	/* The name by which systemctl knows the mount: a unit such as loktfs@mnt-lokt, or for SETUP_FSTAB the mount point
+	 * from /etc/fstab. */
 	char word[PATH_MAX];
-	bool at_boot;    /* SETUP_FSTAB: the line lacks noauto */
+	/* True if the mount's line in /etc/fstab lacks noauto; only for SETUP_FSTAB. */
+	bool at_boot;
 	bool needs_root; /* only root can start the mount */
 };
 
-/* Finds the set-up of the mount at or above `path`, or with NULL of any mount. Returns setup::kind. */
+/* Finds out how the mount that contains `path` is configured, such as by systemd or /etc/fstab, and fills in `setup`. If
+ * `path` is NULL, it takes the first configured mount. Returns setup::kind. */
 enum setup_kind setup_find(struct setup *setup, const char *path);
 
-/* Finds the set-up of the mount that this user's commands should use, and returns its kind. SETUP_EDITED and SETUP_STATE
- * are only the remains of a system's mount. They are ignored once setup_note() or setup_note_end() has recorded a choice of
- * this user. */
+/* Finds the configuration of the system's mount that this user's commands should use by default, and returns its kind. The
+ * leftovers of a former mount (SETUP_EDITED, SETUP_STATE) are ignored if the user is not root and has run `lokt mount` or
+ * `lokt unmount`. */
 enum setup_kind setup_find_default(struct setup *setup);
 
-/* Returns true if an enabled instance or a line of /etc/fstab mounts at `point` at each boot. */
+/* Returns true if an enabled systemd unit loktfs@ or a line of /etc/fstab starts the mount at `point` at each boot. */
 bool setup_is_at_boot(const char *point);
 
-/* Returns true if root has started the mount at `point` with lokt mount, as setup_note() has recorded. */
+/* Returns true if root has started the mount at `point` with `lokt mount`, and has not unmounted it since. */
 bool setup_is_noted(const char *point);
 
-/* Records in a file that this user's commands use the mount at `point`, so that the next lokt mount mounts there again. */
+/* Saves `point` in a file as this user's mount point, so that the next `lokt mount` uses it again. */
 void setup_note(const char *point);
 
-/* Records that the mount at `point` was ended on purpose. Does nothing if setup_note() has recorded another mount as in
- * use. */
+/* Records that the user has unmounted `point` on purpose, so that it is no longer the saved mount point. Does nothing if
+ * setup_note() has saved a different mount point. */
 void setup_note_end(const char *point);
 
-/* Writes the default mount point: that of setup_find_default(), or else the one that setup_note() has recorded for this
- * user, or else the usual one. Returns false if the path would lie in the home folder, and the user has none. */
+/* Writes the default mount point. The system's configured mount comes first, then the mount point that setup_note() has
+ * saved for this user, and last /mnt/lokt or ~/.local/mnt/lokt. Returns false if that needs a home folder and the user has
+ * none. */
 bool setup_default_point(char point[PATH_MAX]);
 
 /* Returns true if systemd has booted this machine. */
 bool systemd_runs(void);
 
-/* Returns this user's home, by HOME or else by the user database, or NULL. */
+/* Returns this user's home folder, from HOME or else from the user database. Returns NULL if there is none. */
 const char *setup_home(void);
 
-/* Makes a path absolute, without symbolic links as far as it exists. A path in a dead mount cannot be resolved whole. */
+/* Makes `path` absolute, and resolves the symbolic links in the part of it that exists. Unlike realpath(3), this also works
+ * for a path in a dead mount. */
 void path_resolve(char out[PATH_MAX], const char *path);
 
 #endif

@@ -1,5 +1,6 @@
-/* See stems.h. The stems are sorted. Every stem that is a prefix of a name is also a prefix of the last stem that does not
- * sort after the name. So a binary search finds that last stem, and then follows the links to ever shorter stems. */
+/* See stems.h. A stem is the name of a declaration or freeze up to its `*`. The index keeps the stems sorted, and links each
+ * to the nearest earlier stem that is a prefix of it. A lookup finds the last stem that does not sort after the name, by
+ * binary search. Every stem that matches the name is a prefix of that stem, so the links lead to all matches. */
 #include "stems.h"
 
 #include <stdlib.h>

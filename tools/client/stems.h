@@ -1,7 +1,7 @@
-/* An index of declarations or freezes, which finds the few that may apply to a name.
+/* Indexes declarations or freezes by name, to find quickly the few that may apply to a lock.
  *
- * An item's stem is its "name" up to the `*`, and that of @all is empty. An item is a candidate for each name that begins with
- * its stem. The caller decides whether it applies. */
+ * An item's stem is its "name" up to the `*`. The stem of @all is empty. A search returns the items whose stem is a prefix
+ * of the lock's name. The caller then decides whether each item applies. */
 #ifndef TOOLS_STEMS_H
 #define TOOLS_STEMS_H
 
@@ -19,20 +19,22 @@ struct stems {
 /* An iterator over the declarations or freezes that may apply to a name. */
 struct candidate {
 	const cJSON *item; /* the current declaration or freeze; NULL at the end of the search */
-	const struct stem *stem; /* the item's entry in the index; NULL without an index */
+	/* The index entry of the current declaration or freeze; NULL if no index was built. */
+	const struct stem *stem;
 };
 
-/* Indexes the elements of an array from `first` on, which may be NULL. Without memory it makes no index. */
+/* Builds an index of a JSON array of declarations or freezes. `first` is the array's first element, or NULL for an empty
+ * array. If memory runs out, no index is built and searches return every element. */
 void stems_make(struct stems *stems, const cJSON *first);
 
-/* Frees the index. */
+/* Frees the index that stems_make() has built. */
 void stems_finish(struct stems *stems);
 
 /* Starts a search for the declarations or freezes that may apply to a name or prefix, and returns the first candidate.
  * `first` is the first element of their array, as passed to stems_make(). */
 struct candidate candidate_first(const struct stems *stems, const cJSON *first, const char *name);
 
-/* Returns the candidate after this one. */
+/* Returns the next declaration or freeze of the search that candidate_first() has started. Its `item` is NULL at the end. */
 struct candidate candidate_next(struct candidate candidate);
 
 #endif

@@ -1,5 +1,6 @@
-/* See vacancy.h. An orphan whose process the daemon cannot see looks like a vacant hold, but does not end. So the wait for
- * vacant holds has a time limit, and is skipped unless the daemon has just started. */
+/* See vacancy.h. After a restart of the daemon, a hold whose process the daemon cannot see looks like the hold of a job that
+ * has ended. But such a hold is not dropped. So the wait has a time limit, and is skipped unless the daemon has just
+ * started. */
 #include "vacancy.h"
 
 #include <stdlib.h>

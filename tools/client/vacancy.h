@@ -1,13 +1,13 @@
-/* A new daemon keeps the hold of a job that has ended meanwhile for up to a second, since its outcome may still arrive. The
- * status shows such a vacant hold as an orphan. */
+/* Waits until a restarted daemon has dropped its vacant holds, which are the holds of jobs that ended while it was down. The
+ * daemon keeps such a hold for up to a second, since the job's exit code may still be reported. */
 #ifndef TOOLS_VACANCY_H
 #define TOOLS_VACANCY_H
 
 struct mount;
 
-/* Waits briefly until a restarted daemon has dropped the holds of jobs that have already ended, at `name` or with NULL at
- * all names. Call this before the holders decide an exit code. It reports no errors; the caller's own read of the status
- * does that. */
+/* Waits up to 2 s until a restarted daemon has dropped the holds of jobs that have already ended. It checks the lock `name`,
+ * or all locks if `name` is NULL. Call it before deriving an exit code from a lock's holders. It reports no errors, since
+ * the caller reads the status afterwards. */
 void vacancies_await(const struct mount *mount, const char *name);
 
 #endif

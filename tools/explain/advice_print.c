@@ -1,4 +1,4 @@
-/* Advice on standard output. See advice.h. */
+/* Prints the commands that lokt suggests for a blocked lock, as text or as JSON. See advice.h. */
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>

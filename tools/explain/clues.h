@@ -1,4 +1,4 @@
-/* What a lock file itself says about its holder. */
+/* Reads clues about a lock file's holder from the file itself, such as a pid in its contents. */
 #ifndef TOOLS_CLUES_H
 #define TOOLS_CLUES_H
 

@@ -1,4 +1,4 @@
-/* See cooldown.h. The rules are those of core/rules/cooldown.c. */
+/* See cooldown.h. This file predicts a job's next run by the daemon's rules, which are in core/rules/cooldown.c. */
 #include "cooldown.h"
 
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* The lines of `lokt why` and `lokt status NAME` about a declared name. */
+/* Prints the lines about a lock's declaration in `lokt why` and `lokt status NAME`. */
 #ifndef TOOLS_DECLARATION_H
 #define TOOLS_DECLARATION_H
 
@@ -6,7 +6,8 @@
 
 struct mount;
 
-/* Adds the "description" to the declaration in a name's status, if it has one. */
+/* Reads the description of the lock's declaration from the mount, and adds it to the "declared" of `status` as
+ * "description". Adds nothing if there is no description. */
 void declaration_note(const struct mount *mount, cJSON *status);
 
 /* Prints the declaration in a name's status: who may take the name, its slots and overdue time, and the description that

@@ -1,4 +1,4 @@
-/* The words for a freeze of the status, in every view. The texts are strings of base/str.h. */
+/* Describes a freeze in words, for all commands that show one. The returned strings last until str_release(). */
 #ifndef TOOLS_FROZEN_H
 #define TOOLS_FROZEN_H
 
@@ -9,16 +9,17 @@
 /* Returns who has set a freeze, and its freeze label if it has one: "frozen by ada under the label holidays". */
 const char *freeze_by_text(const cJSON *item);
 
-/* Returns "frozen by ada (new disks), thaws in 7 s". With `scope` it says so if a prefix or the whole mount is frozen. */
+/* Describes a freeze: "frozen by ada (new disks), thaws in 7 s". If `scope` is true and the freeze covers a prefix or the
+ * whole mount, the text also names what is frozen. */
 const char *freeze_text(const cJSON *item, bool scope);
 
-/* Returns a freeze's name as the subject of a sentence: "the whole mount" for @all. */
+/* Returns what a freeze on `name` covers, for use in a sentence: "the whole mount" for @all, and otherwise `name` itself. */
 const char *freeze_what(const char *name);
 
-/* Returns a sentence: "prod-* is frozen by ada, thaws in 7 s". */
+/* Describes a freeze in a whole sentence: "prod-* is frozen by ada, thaws in 7 s". */
 const char *freeze_sentence(const cJSON *item);
 
-/* Returns the words after `lokt unfreeze` that lift a freeze, quoted for a shell. */
+/* Returns the arguments that `lokt unfreeze` needs to lift this freeze, quoted for a shell. */
 const char *freeze_operands(const cJSON *item);
 
 #endif

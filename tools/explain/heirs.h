@@ -1,4 +1,4 @@
-/* How to end the processes that have inherited a hold. */
+/* Builds the kill command that ends the processes which have inherited a hold. */
 #ifndef TOOLS_HEIRS_H
 #define TOOLS_HEIRS_H
 
@@ -6,9 +6,9 @@
 
 #include <cjson/cJSON.h>
 
-/* Returns the command that ends the processes which keep an inherited hold; the caller frees it. Returns NULL if there
- * are none, if the caller may not end them all, or if their job would continue without the lock. In the last case
- * `*parent` is the process whose child would continue; otherwise it is 0. */
+/* Returns a command "kill PID…" for the processes that have inherited a hold. The caller frees it. Returns NULL if there are
+ * no such processes, or the caller may not kill them all. Also returns NULL if one of them has a child that would keep
+ * running without the lock. `*parent` is then the pid of that child's parent, and otherwise 0. */
 char *heirs_kill_command(const cJSON *holder, int64_t *parent);
 
 #endif

@@ -1,4 +1,5 @@
-/* The search for one's own lease, and its messages, which `lokt lock`, `lokt unlock` and `lokt renew` share. */
+/* Finds the caller's own lease for `lokt lock`, `lokt unlock` and `lokt renew`, and provides the messages that these
+ * commands share. */
 #ifndef TOOLS_LEASES_H
 #define TOOLS_LEASES_H
 
@@ -8,30 +9,32 @@
 struct lease;
 struct mount;
 
-/* Returns mount_status() of the first of `names`. */
+/* Returns the status of the first lock in `names`, which is one name or several joined by '+'. See mount_status(). */
 cJSON *leases_status(const struct mount *mount, const char *names);
 
-/* Returns true if the holders of a lock are shared or have slots. */
+/* Returns true if the lock in `status` is held in a way that allows several holders: shared, or as a pool with several
+ * slots. */
 bool status_is_pool(const cJSON *status);
 
-/* Returns the text after "NAME is" for a lock that others hold: "held by ada (…): not yours". The string `deed` follows
- * that. If the caller's user has a lease there under another owner label, a hint follows too. The text is a string of
- * base/str.h. */
+/* Says that a lock is not the caller's, in words that follow "NAME is": "held by ada (…): not yours". `deed`, such as
+ * " to renew", is appended. If the caller's user has a lease on the lock under another owner label, the text says so too.
+ * The result lasts until str_release(). */
 const char *foreign_text(const struct mount *mount, const cJSON *status, const char *deed);
 
-/* Finds the spelling of the owner label under which the caller's lease on `names` is stored. A label can have two spellings
- * (see client/label.h), and the daemon compares labels byte by byte. If `label` has two spellings and the lease exists,
- * copies the lease's spelling to `out` and returns true. `out` may be `label`. */
+/* Looks up the exact owner label under which the caller's lease on `names` is stored. This is needed because 0.4.0 spelt
+ * some labels differently (see client/label.h). If `label` is such a label and the lease exists, copies the stored label to
+ * `out` and returns true. `out` may be the same buffer as `label`. */
 bool lease_respell(
 	char out[LABEL_ROOM], const struct mount *mount, const char *names, const char *label);
 
-/* Opens the caller's lease on `names`, and sets `*err` to 0 or an errno. It tries the other spelling of the owner label if
- * need be. Returns false after a message if the mount could not tell whether the lease exists. */
+/* Opens the caller's lease on `names`, and sets `*err` to 0 or an errno. It also tries the owner label in its other form,
+ * since 0.4.0 stored some labels differently. Returns true, unless the mount cannot tell whether the lease exists; it then
+ * prints an error. */
 bool lease_find(struct lease *lease, const struct mount *mount, const char *names,
 	const char *label, int *err);
 
-/* Warns if the caller has released or renewed a lease without an owner label that was taken on another host. `done` is
- * "released" or "renewed", for the message. */
+/* Warns that the lease which the caller has just released or renewed was taken on another host. Does nothing if it was taken
+ * on this host, or if the owner label `label` is not empty. `done` is the word for the message: "released" or "renewed". */
 void lease_host_warn(
 	const struct mount *mount, const struct lease *lease, const char *label, const char *done);
 

@@ -1,4 +1,5 @@
-/* Words for what is in the way of a request. Each text is a string of base/str.h, or "" if nothing is. */
+/* Describes what blocks a request for a lock. The returned strings last until str_release(), and are "" if nothing blocks
+ * it. */
 #ifndef TOOLS_OBSTACLE_H
 #define TOOLS_OBSTACLE_H
 
@@ -9,20 +10,21 @@
 
 struct request;
 
-/* Returns holder_text() for the status of a lock, with "and 2 more" if it has several holders. For a lock that is free but
- * waited for, it says who goes first. */
+/* Describes who holds the lock in `status`: "held by ada (…)", with "and 2 more" if there are several holders. If the lock
+ * is free but has waiters, it names the first waiter instead. */
 const char *obstacle_text(const cJSON *status);
 
-/* Prints a line for each removed file in a target_status() that is still locked. */
+/* Prints a line for each deleted file that had this lock's path and is still locked. `status` is from target_status(). */
 void removed_print(const cJSON *status, const char *indent);
 
-/* Prints a line for each lock in a status that was lost with the host's session, and whose holder has not unlocked it. */
+/* Prints a line for each process in `status` that lost the lock when this host's session ended, and has not unlocked it yet. */
 void lost_print(const cJSON *status, const char *indent);
 
-/* Returns the cycle of a denial for a deadlock: "pid 12 waits for a, pid 17 waits for b". */
+/* Describes the cycle of waits in an event that denies a request as a deadlock: "pid 12 waits for a, pid 17 waits for b". */
 const char *cycle_text(const cJSON *event);
 
-/* Returns the text after "NAME is" for what is in the way of a request that got `err`. `status` may be NULL. */
+/* Explains why `request` failed with the errno `err`, in words that follow "NAME is", such as "held by ada (…)". `status` is
+ * the lock's status, or NULL. */
 const char *reason_text(const cJSON *status, const struct request *request, int err);
 
 #endif

@@ -1,45 +1,49 @@
-/* The words for a holder or a waiter, in every view. Each function returns a string of base/str.h, or "" for nothing. */
+/* Describes a holder or a waiter in words, for all commands that show one. The returned strings last until str_release(),
+ * and are "" if there is nothing to say. */
 #ifndef TOOLS_PARTY_H
 #define TOOLS_PARTY_H
 
 #include "client/view.h"
 
-/* Returns the party's owner label. If the label is another user's name, the real user comes first: "ada [label root]". */
+/* Returns the owner label of a holder or waiter. If the label is another user's name, the real user comes first:
+ * "ada [label root]". */
 const char *who_text(const struct party *party);
 
-/* Returns the party's name for a table or an event: who_text() on a terminal, and in a pipe the plain owner label, which
- * scripts read. */
+/* Returns the name of a holder or waiter for a table cell or an event line. On a terminal that is who_text(). In a pipe it
+ * is the plain owner label, which scripts rely on. */
 const char *who_cell(const struct party *party);
 
-/* Returns " on web1" in a cluster. */
+/* Names the host of a holder or waiter, as in " on web1". Returns "" outside a cluster. */
 const char *host_text(const struct party *party);
 
-/* Returns "pid 4123", "lease" or what is known in their place, and in a cluster the host. */
+/* Names the process of a holder or waiter: "pid 4123", "lease", or "a process that the daemon cannot see". In a cluster, "
+ * on HOST" follows. */
 const char *process_text(const struct party *party);
 
-/* Returns the lock names of an item of the status or the log: a group of locks joined by '+'. An event, a freeze or a lost
- * lock may have a single name instead. */
+/* Returns the lock names in an item of the status or the audit log, joined by '+', such as "a+b". It reads both the member
+ * "names" and the single "name" that an event, a freeze or a lost lock may have. */
 const char *names_text(const cJSON *item);
 
-/* Returns the numbers of the slots that a holder has in the pool `name`, or in all its pools if `name` is NULL: "0,1" or
- * "0-5,7". */
+/* Returns the slot numbers that a holder has in the pool `name`, such as "0,1" or "0-5,7". If `name` is NULL, it lists the
+ * numbers for all of the holder's pools. */
 const char *numbers_text(const struct party *party, const char *name);
 
-/* Returns "slot 3", "slots 0-5,7", or "200 slots" if they have no numbers. */
+/* Describes the slots of a holder or waiter by number: "slot 3" or "slots 0-5,7". If no numbers are known, it gives only a
+ * count above 1: "200 slots". */
 const char *slots_text(const struct party *party);
 
-/* Returns the terms of a waiter, joined by commas: "for a lease", "takes 2 slots", "every 4 min", "retry 1 min", "latest",
- * "byte 7". */
+/* Lists the options of a waiter's request, joined by commas. Examples are "for a lease", "takes 2 slots", "every 4 min",
+ * "retry 1 min", "latest" and "byte 7". */
 const char *terms_text(const struct party *waiter);
 
-/* Returns `reason "TEXT"` if a holder has given one. */
+/* Returns the reason that a holder gave for taking the lock, as `reason "TEXT"`, or "" if it gave none. */
 const char *holder_reason_text(const struct party *holder);
 
-/* Returns how another process than the opener came to have a hold: "inherited from pid 12, which has ended", or for an
- * orphan "taken on an earlier mount, process 77 still has it open". */
+/* Explains a hold that was inherited or has outlived its mount: "inherited from pid 12, which has ended", or "taken on an
+ * earlier mount, process 77 still has it open". Returns "" for other holds. */
 const char *keeper_text(const struct party *holder);
 
-/* Returns "held by ada (pid 4123, 41 s, expires in 19 s)". */
+/* Describes a holder from a lock's status: "held by ada (pid 4123, 41 s, expires in 19 s)". */
 const char *holder_text(const cJSON *item);
 
 /* Returns "exited with 3" or "killed by signal 9", if an event or a cooldown says how its job ended. */

@@ -1,11 +1,12 @@
-/* Warns of names that a team's freeze of a prefix does not reach, since another team governs them. */
+/* Warns when a team freezes a prefix, and the freeze skips some names because they are declared for another team. */
 #ifndef TOOLS_SPARED_H
 #define TOOLS_SPARED_H
 
 #include <cjson/cJSON.h>
 
-/* Prints a warning for each declaration in `jobs` whose names `freeze` skips because another team governs them. It leaves
- * out those that the freeze already skipped in `before`. Both are jobs.json, and `before` may be NULL. */
+/* Prints a warning for each declared name that `freeze` skips because the name belongs to another team. `jobs` is the
+ * current jobs.json. `before` is an earlier jobs.json, or NULL. Names that the freeze already skipped in `before` get no
+ * warning. */
 void spared_say(const cJSON *freeze, const cJSON *jobs, const cJSON *before);
 
 #endif

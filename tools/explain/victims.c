@@ -1,4 +1,5 @@
-/* See victims.h. It follows what commands/guard/warden.c does when the hold is lost. */
+/* See victims.h. This file predicts which processes `lokt guard` kills when its hold is lost, so it must match
+ * commands/guard/warden.c. */
 #include "victims.h"
 
 #include <inttypes.h>

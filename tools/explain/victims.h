@@ -1,4 +1,5 @@
-/* The processes that a break or an unlock will kill: the job of the `lokt guard` that has the hold, or runs under the lease. */
+/* Finds the processes that will be killed if a hold is broken or a lease is released. They are the job of the `lokt guard`
+ * that has the hold or runs under the lease. */
 #ifndef TOOLS_VICTIMS_H
 #define TOOLS_VICTIMS_H
 
@@ -11,23 +12,25 @@
 
 #define VICTIMS_TEXT 400
 
-/* Adds the processes that end if this holder of the lock `name` is broken, as far as this machine's /proc shows them. */
+/* Adds to `victims` the processes that will be killed if this hold on the lock `name` is broken. It finds only the processes
+ * that this machine's /proc shows. */
 void victims_add(struct family *victims, const cJSON *holder, const char *name);
 
-/* Writes "pid 12 (make all), pid 13 (cc x.c) and 4 more", and frees the list. Returns false if it is empty. */
+/* Writes the processes in `victims` as "pid 12 (make all), pid 13 (cc x.c) and 4 more", and frees the list. Returns false if
+ * the list was empty. */
 bool victims_spell(char out[VICTIMS_TEXT], struct family *victims);
 
-/* Writes the list of processes that end if this holder of the lock `name` is broken, in the format of victims_spell().
+/* Lists the processes that will be killed if this hold on the lock `name` is broken: "pid 12 (make all), pid 13 (cc x.c)".
  * Returns false if there are none. */
 bool victims_name(char out[VICTIMS_TEXT], const cJSON *holder, const char *name);
 
-/* The processes that run under a lease by guard --under-lease. Each text is as from victims_spell(), or "". */
+/* The processes that `lokt guard --under-lease` runs under one lease. Each list is text for a message, or "" if it is empty. */
 struct lease_job {
 	char killed[VICTIMS_TEXT]; /* the processes that are killed when the lease ends */
-	/* The processes under --on-lost warn, which keep running when the lease ends. */
+	/* The processes that keep running when the lease ends, because their guard has --on-lost warn. */
 	char warned[VICTIMS_TEXT];
-	/* True if a process in `killed` has inherited the lease's descriptor, which means that its guard ran without
-	 * --close. */
+	/* True if a process that will be killed with the lease has inherited the lease's descriptor. That happens when
+	 * `lokt guard` runs without --close. */
 	bool inherits;
 };
 

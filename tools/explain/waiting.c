@@ -1,4 +1,4 @@
-/* The notice of a process that waits for a lock. See waiting_say() in refusal.h. */
+/* Prints a message about what blocks a command that is waiting for a lock. See waiting_say() in refusal.h. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
