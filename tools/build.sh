@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# How tools/quickstart and tools/install run a step of the build, and explain its failure.
+# Runs one step of the build, and explains it if it fails. tools/quickstart and tools/install source this file.
 
 # if_older NAME OLDEST VERSION: prints a line if that version is known and older.
 if_older() {

@@ -54,26 +54,26 @@ struct request;
 	}
 
 /* Checks that the flags of a request make sense together. Returns CODE_OK, or CODE_USAGE after a message. request::names
- * must be set. Also sets request::adapts, which lets the request adopt a declared number of slots. */
+ * must be set. Also sets request::adapts to true if the request may use a pool's declared size. */
 int acquire_check(const struct args *args, struct request *request);
 
-/* Gives the request its declared number of slots, if that is needed before the first attempt: with --take, or if
- * `reenters`. Any other request learns the number when it is refused. `code` is the exit code of the search for the mount.
- * Returns `code`, or another exit code after a message. */
+/* Copies the pool's declared size into the request, if the size is needed before the first attempt. That is the case with
+ * --take, or if `reenters` is true (the command may run under an existing hold). `code` is the result of
+ * requeue_find_mount(). Returns `code`, or another exit code after a message. */
 int acquire_size(const struct mount *mount, struct request *request, bool reenters, int code);
 
-/* The fast path of acquire_hold(), without the preparations for a wait. Takes the hold if the mount is a single host and
- * nobody uses the names. Returns 0 or an errno. EAGAIN means that the caller must use acquire_hold(); this attempt then
- * leaves no trace in the log. */
+/* Takes the lock at once if it is unused and the mount is not in a cluster. This is a fast path to try before
+ * acquire_hold(). Returns 0 or an errno. EAGAIN means that nothing was taken or logged, and the caller must call
+ * acquire_hold(). */
 int acquire_idle(struct hold *hold, const struct mount *mount, struct request *request);
 
-/* Takes the hold that `request` asks for. If that takes longer than a second, reports once what is in the way, unless
- * `quiet`. It repeats the request after a restart of the daemon, and to adopt a declared number of slots. `request` then
- * has the rest of the timeout. Returns 0, an errno of lokt(5), or EXDEV if the mount has come back with another log. */
+/* Takes the lock that `request` asks for, waiting if necessary. After a second it prints what is in the way, unless
+ * `quiet`. It may repeat the request (see requeue.h), and then subtracts the time spent from the timeout in `request`.
+ * Returns 0, an errno of lokt(5), or EXDEV if the daemon has restarted with a different audit log. */
 int acquire_hold(struct hold *hold, const struct mount *mount, struct request *request, bool quiet);
 
-/* Takes the lease that `request` asks for. It waits, reports and returns as acquire_hold() does. If `deed` is DEED_HOLD,
- * the report of what is in the way has the advice for `lokt guard`. */
+/* Takes the lease that `request` asks for. Waiting, messages and return values are as for acquire_hold(). `deed` selects
+ * the advice in the messages: DEED_HOLD for `lokt guard`, or DEED_LEASE for `lokt lock`. */
 int acquire_lease(struct lease *lease, const struct mount *mount, struct request *request,
 	enum deed deed, bool quiet);
 

@@ -1,4 +1,5 @@
-/* SHA-256 and base64 from libcrypto, loaded at the first call. These functions stand in for the library's in core/. */
+/* Defines the SHA-256 and base64 functions of libcrypto that core/ calls. Each one forwards to the real function, so that
+ * libcrypto is loaded only at the first call. */
 #define OPENSSL_SUPPRESS_DEPRECATED
 #include <openssl/evp.h>
 #include <openssl/opensslv.h>

@@ -1,4 +1,4 @@
-/* lokt status --hosts: the hosts of a cluster, and the members of its etcd. */
+/* lokt status --hosts: lists the hosts of a cluster, and the members of its etcd. */
 #ifndef TOOLS_HOSTS_H
 #define TOOLS_HOSTS_H
 

@@ -1,4 +1,4 @@
-/* lokt name: a valid name for any text. */
+/* lokt name: turns any text into a valid lock name. */
 #include "base/commands.h"
 
 #include <stdio.h>

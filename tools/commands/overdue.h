@@ -1,6 +1,6 @@
-/* --overdue-after of `lokt guard` and `lokt lock`. The request for the lock also sets the watch, and succeeds even if the
- * watch cannot be set. So these functions tell the user when a watch begins, when a run counts for a watch, and when the
- * mount has not set the watch. */
+/* Handles --overdue-after for `lokt guard` and `lokt lock`. The flag sets a watch, which reports the job as overdue when
+ * it has not succeeded for that long. The request for the lock succeeds even if the watch cannot be set, so these
+ * functions warn of that. They also print hints about new and existing watches. */
 #ifndef TOOLS_OVERDUE_H
 #define TOOLS_OVERDUE_H
 
@@ -23,20 +23,19 @@ extern const char *overdue_text;
 			.watch_text = &overdue_text                                                \
 	}
 
-/* Handles --overdue-after before the request is sent. If the daemon would refuse the option, warns and removes it from
- * `request`.
+/* Handles --overdue-after before the request is sent. If the daemon does not support the option, warns and removes it
+ * from `request`.
  *
- * Unless `quiet`, it tells a user at a terminal when a watch begins, and when the name has a watch that this run omits or
- * changes. For a new watch it also warns if the mount would not come back after a reboot. `lease` means that the user must
- * report each run's outcome. */
+ * At a terminal it also prints hints, unless `quiet`: that the job is watched from now on, that it is watched already, or
+ * that the mount would not survive a reboot. `lease` is true if the request is for a lease. */
 void overdue_prepare(const struct mount *mount, struct request *request, bool lease, bool quiet);
 
-/* Warns if the value of --overdue-after has the unit M, which is minutes here but months for systemd. Call it when the
- * watch of `name` gets the new time `ms`. */
+/* Warns if the value of --overdue-after has the unit M, which Lokt reads as minutes but systemd as months. Call it when
+ * the overdue time of the job `name` changes to `ms`. */
 void overdue_unit_warn(const char *name, int64_t ms);
 
-/* Checks --overdue-after once the request has returned `err`, an errno or 0. Warns if the mount has set no watch for a
- * name. With `lease` it also warns if the job's last run ended without an exit code. */
+/* Warns if --overdue-after had no effect, so that the job is not watched. Call it after the request, with its errno or 0
+ * in `err`. If `lease` is true, also warns if the job's last run ended without an exit code. */
 void overdue_confirm(const struct mount *mount, const struct request *request, bool lease, int err);
 
 #endif

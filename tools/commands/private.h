@@ -1,5 +1,6 @@
-/* Holds on the caller's private mounts, after the system's mount has taken their place. Two mounts do not exclude each other,
- * so `lokt guard` and `lokt lock` read the status of the private ones before they ask the system's. */
+/* Checks whether a lock is held on one of the user's private mounts. Once a mount for all users exists, commands use that
+ * mount, but an older job may still hold its lock on a private one. Two mounts do not exclude each other, so `lokt guard`
+ * and `lokt lock` make this check first. */
 #ifndef TOOLS_PRIVATE_H
 #define TOOLS_PRIVATE_H
 
@@ -13,14 +14,16 @@ struct request;
 
 enum private_state {
 	PRIVATE_FREE,
-	/* A private mount is dead or hangs, and none of the names is in use on the other private mounts. */
+	/* One of the user's private mounts is dead or hangs. The requested locks are free on the others. */
 	PRIVATE_UNREAD,
 	PRIVATE_HELD,
 };
 
-/* Checks whether the request's names are in use on any private mount of the caller that is passed over for `system`. For
- * PRIVATE_HELD it writes a sentence that names the holder. A hold of an ancestor process does not count. With
- * `under_lease`, neither does the lease with the request's owner label. The first PRIVATE_UNREAD prints a warning. */
+/* Checks whether a requested lock is in use on one of the user's private mounts. `system` is the mount for all users,
+ * which the command uses instead. If the result is PRIVATE_HELD, `text` gets a sentence that names the holder.
+ *
+ * A hold of an ancestor process is ignored. If `under_lease` is true, a lease with the request's owner label is ignored
+ * too. The first mount that cannot be read causes a warning. */
 enum private_state private_look(char text[PRIVATE_TEXT], const struct mount *system,
 	const struct request *request, bool under_lease);
 

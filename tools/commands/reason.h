@@ -1,5 +1,5 @@
-/* --reason of `lokt guard` and `lokt lock`. The reason is sent after the grant, and a failure to send it never ends the
- * hold. */
+/* Sends the text of --reason to the mount, for `lokt guard` and `lokt lock`. The text is sent after the grant, and a
+ * failure to send it never ends the hold. */
 #ifndef TOOLS_REASON_H
 #define TOOLS_REASON_H
 
@@ -25,8 +25,9 @@ struct grant {
 	int64_t ttl_ms;          /* the grant's time to live; 0: none */
 };
 
-/* Gives a grant its reason, unless `text` is NULL or blank. Warns if it cuts the text or fails. It waits for the mount only
- * briefly, and for at most a quarter of the TTL. Returns true if the grant has that reason now. */
+/* Attaches the reason `text` to a hold or lease, and returns true on success. Does nothing if `text` is NULL or blank.
+ * Warns if the text is cut or cannot be sent. It waits for the mount at most 2 s, or a quarter of the grant's time to
+ * live if that is less. */
 bool reason_attach(const struct grant *grant, const char *text);
 
 #endif

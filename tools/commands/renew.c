@@ -1,4 +1,4 @@
-/* lokt renew: extends the caller's lease, or the hold under which the command runs. */
+/* lokt renew: extends the time limit of the caller's lease, or of the hold that the calling job has. */
 #include "base/commands.h"
 
 #include <errno.h>

@@ -1,6 +1,6 @@
-/* Decides whether `lokt guard` or `lokt lock` repeats its request for a lock. It does so after a pause or a restart of the
- * daemon has ended the request, and to adopt the size of a declared pool. A command that finds no daemon at its start waits
- * for the daemon in the same way. */
+/* Decides whether `lokt guard` or `lokt lock` repeats a failed request for a lock. A request is repeated after an
+ * interruption such as Ctrl-Z, after a restart of the daemon, and when it must use a pool's declared size. This module
+ * also waits for a mount that is not up yet when the command starts. */
 #ifndef TOOLS_REQUEUE_H
 #define TOOLS_REQUEUE_H
 
@@ -18,38 +18,40 @@ struct requeue {
 	struct request *request;
 	bool quiet;
 
-	/* The rest is private. Times are milliseconds of CLOCK_MONOTONIC. */
-	bool waits; /* the request has a place in a queue */
-	/* Interrupts a repeated request at the original deadline, since that request is sent with the whole timeout
-	 * again. */
+	/* The members below are private to requeue.c. Times are milliseconds of CLOCK_MONOTONIC. */
+	bool waits; /* true if the request may wait; false with --try or a timeout of 0 */
+	/* Interrupts a repeated request when the first request would have timed out. Without this timer, each repetition
+	 * would start the whole timeout again. */
 	struct interrupter timer;
-	int64_t began_ms, asked_ms; /* when the first request was sent, and the latest one */
-	int64_t timeout_ms;         /* the first request's timeout, or the mount's default */
-	int64_t outage_ms;          /* when the daemon's outage began; 0: no outage */
-	struct bookmark bookmark;   /* the end of the log before the first request */
-	char cluster[64];           /* the id of the mount's cluster; "" on a single host */
+	int64_t began_ms, asked_ms; /* when the first and the latest request were sent */
+	int64_t timeout_ms; /* the first request's timeout; the mount's default if it had none */
+	int64_t outage_ms;  /* when the daemon's outage began; 0: no outage */
+	struct bookmark bookmark; /* where the audit log ended before the first request */
+	char cluster[64];         /* the id of the mount's cluster; "" on a single host */
 };
 
-/* Finds the mount for a request, as mount_find() does, and refuses a re-export. If the mount is missing or dead but can be
- * expected, waits up to a minute for it, and shortens the request's timeout. Returns CODE_OK, or CODE_ERROR after a message. */
+/* Finds the mount for a request, as mount_find() does. Refuses a mount that is seen through another file system. If the
+ * mount is down but expected to start, waits up to a minute, and subtracts the wait from the request's timeout. Returns
+ * CODE_OK, or CODE_ERROR after a message. */
 int requeue_find_mount(struct mount *mount, const char *flag, struct request *request, bool quiet);
 
-/* If `mount` was preferred to a private mount of the caller, treats the names that are in use on the private mount as held;
- * see private.h. With `waits` it waits for their release, and shortens the request's timeout. Returns CODE_OK, or after a
- * message CODE_HELD or CODE_ERROR. `quiet` omits the message for CODE_HELD. */
+/* Checks that the requested locks are not in use on a private mount of the user, when `mount` is the one for all users
+ * (see private.h). If `waits` is true, waits for their release, and subtracts the wait from the request's timeout.
+ * Returns CODE_OK, CODE_HELD or CODE_ERROR. The last two come with a message, but `quiet` omits the one for CODE_HELD. */
 int requeue_heed_private(const struct mount *mount, struct request *request, bool waits,
 	bool under_lease, bool quiet);
 
-/* Notes which log the mount serves. Call it before the first request. */
+/* Records the start time and identifies the mount's audit log, so that a restart with a different log can be detected.
+ * Call it before the first request. */
 void requeue_begin(struct requeue *requeue);
 
-/* Takes the errno of a request, or 0. Returns true if the request is to be made again; it may first wait up to a minute for
- * the daemon, and shorten the request's timeout. Otherwise `*err` is the result. Call it after each request. EINTR must
- * reach this function for a request that waits. */
+/* Returns true if the request that has just ended must be repeated. Call it after each request, with the errno or 0 in
+ * `*err`, even after EINTR. If it returns false, `*err` is the final result. If the daemon has stopped, it waits up to a
+ * minute for a restart, and subtracts the wait from the request's timeout. */
 bool requeue_wanted(struct requeue *requeue, int *err);
 
-/* Adjusts a request that failed with EINVAL. Either the request adopts the declared number of slots, or it loses
- * request::ignore, if the daemon is too old to have freeze labels. Returns true if the request is to be made again. */
+/* Corrects a request that failed with EINVAL, and returns true if the request should be repeated. If the daemon is too
+ * old for --ignore-freeze, that option is removed. Otherwise the request gets the pool's declared number of slots. */
 bool requeue_amend(const struct mount *mount, struct request *request);
 
 #endif

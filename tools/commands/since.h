@@ -1,4 +1,5 @@
-/* What audit, stats and last share: the flags --since and --within, whose values need no quotes, and the note about a name without events. */
+/* Parses the flags --since and --within for `lokt audit`, `lokt stats` and `lokt last`. A value may be several words
+ * without quotes. This module also prints the notice that a lock has no events. */
 #ifndef TOOLS_SINCE_H
 #define TOOLS_SINCE_H
 
@@ -16,16 +17,17 @@ struct args;
 			.continued = true                                                          \
 	}
 
-/* Parses the value of --since into milliseconds since 1970. Removes the operands that continue it, as in
- * `--since 10m ago`. `where` is --mount. Returns false after a message if it is no moment. */
+/* Parses the value of --since into `*ms`, in milliseconds since 1970. The value may be several words, as in
+ * `--since 10m ago`, and the extra words are removed from the operands. `where` is the value of --mount. Returns false
+ * after a message if the time is invalid. */
 bool since_take(struct args *args, const char *where, int64_t *ms);
 
-/* Parses the value of --within as a duration, and removes the operands that continue it, as in `--within 1 day`. On entry
- * `*ms` is the duration of the first word, and on return that of all words. Returns false after a message if the duration
- * is invalid. */
+/* Parses the value of --within, which may be several words, as in `--within 1 day`. The extra words are removed from the
+ * operands. On entry `*ms` is the duration that the first word gives, and on return the whole duration. Returns false
+ * after a message if the duration is invalid. */
 bool within_take(struct args *args, const char *where, int64_t *ms);
 
-/* Says on standard error that the log has no events of `name`. With `since` the message adds "since that time". */
+/* Prints "the log has no events of NAME" to standard error. If `since` is true, adds "since that time". */
 void since_say_none(const char *name, bool since);
 
 #endif

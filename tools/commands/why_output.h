@@ -1,4 +1,4 @@
-/* The output of a failed job, for the text of `lokt why`: its last lines, or where to find them. */
+/* Prints, for `lokt why`, the last lines of a failed job's output, or where to find them. */
 #ifndef TOOLS_WHY_OUTPUT_H
 #define TOOLS_WHY_OUTPUT_H
 
@@ -7,9 +7,9 @@
 struct mount;
 struct reasons;
 
-/* For each watched job of the name in `reasons` whose last run did not succeed, prints that run's last lines of output, or
- * where to find them. `records` is jobs.json, or NULL. Also removes the caller's saved output (client/kept.h) if it is from
- * an earlier run. */
+/* If the lock that `reasons` describes is a watched job whose last run did not succeed, prints the last lines of that
+ * run's output, or where to find them. `records` is the parsed jobs.json, or NULL. Also deletes any output that
+ * `lokt guard` saved for an older run of this user (see client/kept.h). */
 void why_output_print(
 	const struct mount *mount, const struct reasons *reasons, const cJSON *records);
 

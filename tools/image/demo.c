@@ -1,4 +1,4 @@
-/* lokt demo in the static program, which leaves the demos out. */
+/* Replaces `lokt demo` with an error message in the static build of lokt, which has no demos. */
 #include "base/commands.h"
 #include "base/output.h"
 

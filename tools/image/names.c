@@ -1,5 +1,5 @@
 /* Makes a static program look up users, groups, services and hosts only in files and DNS, which glibc has built in.
- * Otherwise glibc would load the modules that the container's nsswitch.conf lists, and those belong to another glibc. */
+ * Otherwise it would load the modules that the container's nsswitch.conf lists, which were built for a different glibc. */
 #include <nss.h>
 
 static void sources_choose(void) __attribute__((constructor));

@@ -1,7 +1,9 @@
 # shellcheck shell=sh
-# Builds the static lokt and the image. tools/package sources this in a copy of the tree, whose files have the commit's time.
+# Builds the static lokt and the container image. tools/package sources this file in a copy of the tree, where every file is
+# dated at the time of the commit.
 #
-# loktfs is static too: `loktfs --upgrade` starts the new program among the libraries of the old container.
+# loktfs is linked statically too, because `loktfs --upgrade` runs the new program inside the old container, whose libraries
+# may not fit.
 umask 022
 version=$(sed -n "s/^  version: '\(.*\)',/\1/p" meson.build)
 made=$(stat -c %Y meson.build)

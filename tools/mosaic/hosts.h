@@ -1,4 +1,5 @@
-/* The mounts that the workers use: one mount of any kind, or several hosts of one cluster. */
+/* Keeps track of the mounts that the mosaic's workers use. There is either a single mount, or several that are hosts of
+ * the same cluster. */
 #ifndef MOSAIC_HOSTS_H
 #define MOSAIC_HOSTS_H
 

@@ -1,4 +1,4 @@
-/* See padlock.h. The origin is the middle of the picture, and y grows downwards. */
+/* See padlock.h. Coordinates have their origin in the middle of the picture, and y grows downwards. */
 #include "mosaic/padlock.h"
 
 #include <stdbool.h>

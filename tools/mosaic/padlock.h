@@ -1,5 +1,6 @@
-/* The picture: a brass padlock on a gradient. It uses only integers, so every machine computes the same colours. The verifier
- * computes them too, so a changed drawing needs a new `picture` in mosaic.state.json. */
+/* Computes the mosaic's picture, a brass padlock on a gradient. It uses only integers, so every machine gets the same
+ * colours. Verifying a saved run recomputes the colours, so a changed drawing needs a new value for `picture` in
+ * mosaic.state.json. */
 #ifndef MOSAIC_PADLOCK_H
 #define MOSAIC_PADLOCK_H
 

@@ -1,5 +1,5 @@
-/* A lock service for the demo, if there is no other: loktfs, mounted in the mosaic's directory. It ends with the process
- * that started it, even if that is killed. */
+/* Starts a temporary loktfs in the mosaic's directory, if the demo has no other mount. That loktfs ends with the process
+ * that started it, even if the process is killed. */
 #ifndef MOSAIC_PRIVATE_H
 #define MOSAIC_PRIVATE_H
 

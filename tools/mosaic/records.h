@@ -1,5 +1,5 @@
-/* A worker that is killed or loses its lock begins the record of a failed job. The demo removes such records at its end, so
- * that they do not stay on the user's board. */
+/* Removes the job records (jobs.json) that the mosaic demo leaves behind. A worker that is killed or loses its lock is
+ * recorded as a failed job, and would otherwise stay on the board of `lokt jobs`. */
 #ifndef MOSAIC_RECORDS_H
 #define MOSAIC_RECORDS_H
 
@@ -7,12 +7,13 @@
 
 struct mosaic;
 
-/* Returns the mount's records before a run. The caller deletes them. Returns NULL if the run uses no mount, or if the mount
- * does not know its records. */
+/* Reads the mount's job records (jobs.json) before the demo starts. The caller deletes the result. Returns NULL if the
+ * demo uses no mount, or if the records are unavailable. */
 cJSON *mosaic_records_read(const struct mosaic *mosaic);
 
-/* Removes the records of the run's locks, once the workers have ended. It leaves a name alone that is in `before`, or that has
- * a watch or another user's record. It removes nothing if `before` is NULL. */
+/* Removes the job records of the demo's locks. Call it after the workers have ended. `before` is the result of
+ * mosaic_records_read(); if it is NULL, nothing is removed. A lock keeps its records if it is in `before`, is watched, or
+ * has a record of another user. */
 void mosaic_records_forget(const struct mosaic *mosaic, const cJSON *before);
 
 #endif

@@ -1,4 +1,4 @@
-/* lokt demo playground: the command line. */
+/* Parses the command line of `lokt demo playground`, and runs the subcommand. */
 #include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>

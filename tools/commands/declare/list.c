@@ -1,4 +1,4 @@
-/* Declarations as a table and as JSON. See report.h. */
+/* Prints declarations as a table or as JSON. See report.h. */
 #include "base/json.h"
 #include "base/output.h"
 #include "base/table.h"

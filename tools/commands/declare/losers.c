@@ -1,6 +1,7 @@
-/* The users whom a change of declared/ has shut out. See report.h.
+/* Finds and prints the users who may no longer take a lock after a declaration has changed. See report.h.
  *
- * This is only a hint. The daemon answers only for the process that asks, and it alone knows the group of admins. */
+ * The result is only an estimate. The daemon cannot be asked about another user's rights, and only the daemon knows which
+ * Unix group the admins are in. */
 #include <inttypes.h>
 #include <string.h>
 #include <sys/stat.h>

@@ -1,4 +1,4 @@
-/* What lokt declare prints. `jobs`, `before` and `after` are jobs.json. */
+/* Prints the output of `lokt declare`. The parameters `jobs`, `before` and `after` each hold a parsed jobs.json. */
 #ifndef TOOLS_DECLARE_REPORT_H
 #define TOOLS_DECLARE_REPORT_H
 
@@ -9,15 +9,16 @@
 
 struct mount;
 
-/* Prints the declaration of a name or prefix, or with NULL all. */
+/* Prints the declaration of `pattern`, a name or a prefix. If `pattern` is NULL, prints all declarations. */
 void declared_print(const struct mount *mount, const cJSON *jobs, const char *pattern, bool json);
 
-/* After a change of declarations, prints the recent users who have lost the right to a name, and what they still hold. Also
- * prints the names that a freeze no longer reaches. `before` and `after` are jobs.json around the change. */
+/* Reports the side effects of a changed declaration. It prints the users who recently used a lock and may no longer take
+ * it, with what they still hold. It also prints the names that an existing freeze no longer covers. `before` and `after`
+ * are jobs.json before and after the change. */
 void losers_say(const struct mount *mount, const cJSON *before, const cJSON *after);
 
-/* Prints how to drain each lock of `pattern` whose holders or waiters prevent its resize to `slots` slots. `slots` is 0 if
- * the new size is to come from a wider declaration. */
+/* Prints how to empty each pool that cannot be resized because it has holders or waiters. `pattern` is the declared name
+ * or prefix. `slots` is the new size, or 0 if the command gave none, as with --remove. */
 void resize_say(const struct mount *mount, const char *pattern, uint32_t slots);
 
 #endif

@@ -1,4 +1,4 @@
-/* The steps that resize a pool which is in use. See report.h. */
+/* Prints the steps that a user must take to resize a pool while it is in use. See report.h. */
 #include <string.h>
 
 #include "base/json.h"

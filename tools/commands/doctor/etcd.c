@@ -1,5 +1,5 @@
-/* The checks of lokt doctor for a cluster: this host's session, the members of etcd, and the other hosts. They use the
- * answers that the daemon already has from etcd. */
+/* Checks a cluster for `lokt doctor`: this host's session, the members of etcd, and the other hosts. The checks use only
+ * what the daemon has already learned from etcd. */
 #include "doctor.h"
 
 #include <inttypes.h>

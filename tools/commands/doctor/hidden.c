@@ -1,5 +1,5 @@
-/* Checks the directory that the mount covers. A job that started before the mount existed has opened a plain file there in
- * place of its lock, and so excludes nobody. */
+/* Looks for files in the directory that is hidden under the mount. A job that started before the mount existed has opened
+ * a plain file there, so it runs without a lock. */
 #include "doctor.h"
 
 #include <ctype.h>

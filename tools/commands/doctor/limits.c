@@ -1,4 +1,4 @@
-/* The limits of the mount that are nearly used up. */
+/* Checks, for `lokt doctor`, which of the mount's limits are nearly used up. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,9 +1,10 @@
-/* Checks that need a system call which a filter may forbid. systemd's SystemCallFilter= kills the process that makes it. */
+/* Runs a check of `lokt doctor` in a separate process. A check may need a system call that systemd's SystemCallFilter=
+ * forbids, and such a call kills the process. */
 #ifndef TOOLS_DOCTOR_PROBE_H
 #define TOOLS_DOCTOR_PROBE_H
 
-/* Runs `act` in another process, which leaves no core dump. Returns the allocated text of `act`, which the caller frees. Returns
- * NULL if `act` does, or if that process is killed. */
+/* Calls `act` in another process, with core dumps turned off. Returns the string that `act` returns, and the caller frees
+ * it. Returns NULL if `act` returns NULL, or if that process is killed. */
 char *probe_run(char *(*act)(const void *data), const void *data);
 
 #endif

@@ -1,4 +1,4 @@
-/* Starts loktfs for lokt mount, with the options that the mount point had. */
+/* Starts loktfs for `lokt mount`. It reuses the options of the previous mount at the same mount point. */
 #ifndef TOOLS_LAUNCH_H
 #define TOOLS_LAUNCH_H
 

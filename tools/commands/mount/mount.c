@@ -1,4 +1,4 @@
-/* lokt mount: starts a lock service, unless one serves this user already. */
+/* lokt mount: starts a mount, unless one that this user can use is running already. */
 #include "base/commands.h"
 
 #include <fcntl.h>

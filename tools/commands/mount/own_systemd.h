@@ -1,25 +1,27 @@
-/* An ordinary user's systemd, and the mount point in its runtime directory. */
+/* Controls an ordinary user's own systemd (`systemctl --user`), and creates the user's mount point below /run/user. */
 #ifndef TOOLS_OWN_SYSTEMD_H
 #define TOOLS_OWN_SYSTEMD_H
 
 #include <limits.h>
 #include <stdbool.h>
 
-/* Turns lingering on if it is off, and says so. Returns false, silently, if that is refused. */
+/* Runs `loginctl enable-linger` if necessary, so that the user's systemd runs without a login, and reports the change.
+ * Returns false, silently, if loginctl fails. */
 bool own_systemd_linger(void);
 
-/* The words with which a message says that systemd's lingering is off, and could not be turned on. */
+/* The part of an error message that says that `loginctl enable-linger` has failed for this user. */
 #define OWN_NO_LINGERING "your services may not run without a login"
 
-/* Runs `systemctl --user VERB UNIT`, silently. `unit` may be NULL. */
+/* Runs `systemctl --user VERB UNIT`, silently, and returns true if it succeeds. `unit` may be NULL. */
 bool own_systemd_do(const char *verb, const char *unit);
 
-/* Returns true if the user's systemd runs. With lingering it may still be starting, and this waits for it. */
+/* Returns true if the user's systemd is running. If `loginctl enable-linger` is in effect, waits up to 30 s for that
+ * systemd to start. */
 bool own_systemd_await(void);
 
-/* Prepares a mount point below ~/.local/mnt. For a new default mount it makes ~/.local/mnt a link into the runtime
- * directory. It creates the mount point behind that link, and resolves `point` again. It does nothing for other mount
- * points. Returns false after a message if the link leads nowhere. */
+/* Creates a mount point below ~/.local/mnt, if that is a symbolic link into /run/user, and replaces `point` with its
+ * resolved path. For the default mount point, it first tries to create that link if ~/.local/mnt is missing. Does nothing
+ * for other mount points. Returns false after a message if the link's target cannot be used. */
 bool own_point_provide(char point[PATH_MAX]);
 
 #endif

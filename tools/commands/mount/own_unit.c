@@ -1,7 +1,8 @@
 /* See own_unit.h.
  *
- * lokt mount passes its options to the unit in a request file, and the unit appends the messages of loktfs. A request counts only
- * while its writer has it locked. Without one, as at boot, the unit mounts with the options that the mount point had. */
+ * lokt mount writes its options to a request file and starts the systemd unit. The unit reads the options, and appends
+ * the messages of loktfs to that file. The unit obeys the file only while lokt mount has it locked. Otherwise, as at
+ * boot, the unit uses the options of the previous mount at that mount point. */
 #include "own_unit.h"
 
 #include <errno.h>

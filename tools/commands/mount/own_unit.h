@@ -1,4 +1,5 @@
-/* The user unit with which an ordinary user's systemd runs lokt mount. Functions that return false have printed why. */
+/* Creates, starts and removes the systemd user unit that runs an ordinary user's mount. A function that returns false has
+ * printed the reason, unless its comment says otherwise. */
 #ifndef TOOLS_OWN_UNIT_H
 #define TOOLS_OWN_UNIT_H
 
@@ -7,19 +8,20 @@
 
 #include "launch.h"
 
-/* Returns true if this process runs in the systemd user unit of a lokt mount. It prints nothing. */
+/* Returns true if this process runs inside a systemd user unit that `lokt mount` has written. It prints nothing. */
 bool own_unit_is_caller(void);
 
-/* Runs loktfs for a prepared launch, either directly or through the user's systemd unit. The unit is used if the mount lies
- * in the runtime directory, if `boot` is set, or if the unit is already enabled for boot. Returns CODE_OK, or another exit
- * code after a message. */
+/* Starts loktfs, either directly or through the user's systemd unit. The unit is used if the mount lies below /run/user,
+ * if `boot` is set, or if the unit is already enabled for boot. Call launch_prepare() first. Returns CODE_OK, or another
+ * exit code after a message. */
 int own_unit_launch(struct launch *launch, bool boot);
 
-/* Returns true if a mount that the caller has just started ends with the user's systemd, at the logout. It prints nothing. */
+/* Returns true if the mount that the caller has just started at `point` will end when the user logs out, because the
+ * user's systemd stops then. It prints nothing. */
 bool own_unit_ends_at_logout(const char *point);
 
-/* Inside the user unit: runs loktfs with the options of the own_unit_launch() that has started the unit, and stores the
- * exit code in `*code`. Returns false, silently, if no own_unit_launch() waits. */
+/* Called inside the systemd user unit. If a `lokt mount` has started the unit and is waiting for it, runs loktfs with
+ * that command's options, and stores the exit code in `*code`. Otherwise returns false, silently. */
 bool own_unit_answer(struct launch *launch, const char *point, int *code);
 
 /* Writes and enables a systemd user unit that mounts at `point` at each boot. Returns false after a message if that
@@ -30,7 +32,8 @@ bool own_unit_add(const char *point);
  * nothing. */
 bool own_unit_remove(const char *point);
 
-/* Writes the mount point of a unit that mounts at boot. Returns false, silently, if there is none. */
+/* Finds a mount that the user's systemd starts at boot, and stores its mount point in `point`. Returns false, silently,
+ * if there is none. */
 bool own_unit_find(char point[PATH_MAX]);
 
 #endif

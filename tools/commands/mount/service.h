@@ -1,4 +1,5 @@
-/* Root's systemd unit for lokt mount, an instance of loktfs@. Functions that return false have printed why. */
+/* Configures and starts the system unit loktfs@, which runs the mount when root calls `lokt mount`. A function that
+ * returns false has printed the reason. */
 #ifndef TOOLS_SERVICE_H
 #define TOOLS_SERVICE_H
 

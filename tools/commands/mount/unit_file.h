@@ -1,4 +1,4 @@
-/* Names systemd's units, and writes their files. */
+/* Builds the names of systemd units, and writes unit files. */
 #ifndef TOOLS_UNIT_FILE_H
 #define TOOLS_UNIT_FILE_H
 
@@ -9,16 +9,19 @@
 
 #define UNIT_ROOM (INSTANCE_MAX + 32)
 
-/* Writes the name of a unit for the mount point `point`. Returns NULL if the name would be too long. */
+/* Builds the name of a systemd unit in `unit`: `prefix`, the escaped mount point `point`, and ".service". Returns `unit`,
+ * or NULL if the name would be too long. */
 const char *unit_name(char unit[UNIT_ROOM], const char *prefix, const char *point);
 
-/* Opens a file for writing, and creates its folder. Returns NULL with errno set. */
+/* Opens a file for writing, after creating its folder if necessary. On failure, returns NULL with errno set. */
 FILE *unit_file_create(char *path);
 
-/* Writes text for the inside of double quotes. systemd expands variables in a `command`, so there $ is escaped too. */
+/* Writes `text` to a unit file, escaped so that it can stand between double quotes. If `command` is true, the text is
+ * part of a command line, so $ is escaped too. */
 void unit_file_quote(FILE *file, const char *text, bool command);
 
-/* Syncs and closes a file from unit_file_create(), which may be NULL. Returns false after a message. */
+/* Syncs and closes the file that unit_file_create() returned. If that fails, or if `file` is NULL, prints an error and
+ * returns false. */
 bool unit_file_finish(FILE *file, const char *path);
 
 #endif

@@ -1,4 +1,4 @@
-/* lokt unmount: ends a lock service, and reports the locks and watches that the service still has. */
+/* lokt unmount: ends a mount, and reports any locks and watched jobs that the mount still has. */
 #include "base/commands.h"
 
 #include <errno.h>

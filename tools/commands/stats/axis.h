@@ -1,5 +1,5 @@
-/* Maps times to the columns of the timeline. A run is one row of the timeline, usually a wait and the hold that
- * follows. An idle period between runs gets at most one column, or else each run of a nightly job would be a dot. */
+/* Maps times to screen columns for the timeline of `lokt stats NAME`. An idle period between two runs gets at most one
+ * column. Otherwise each run of a nightly job would shrink to a dot. */
 #ifndef TOOLS_STATS_AXIS_H
 #define TOOLS_STATS_AXIS_H
 

@@ -1,4 +1,4 @@
-/* Short texts for the narrow columns of lokt stats. All that it draws is ASCII. */
+/* Formats and prints short ASCII texts for the narrow columns of `lokt stats`. */
 #ifndef TOOLS_STATS_CELL_H
 #define TOOLS_STATS_CELL_H
 

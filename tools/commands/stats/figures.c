@@ -1,5 +1,5 @@
-/* The table of lokt stats. See report.h. Its columns stand one blank apart. The last column of a set, such as MAX, is one
- * character wider. That character is a blank, or a '+' if the longest wait or hold has not ended. */
+/* Prints the table of `lokt stats`. See report.h. Columns are one blank apart. Some, such as MAX, have an extra character
+ * at their right. In MAX that character is '+' if the longest wait or hold has not ended yet. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,5 +1,5 @@
-/* Tracks the holds whose end has not been read from the log yet. That is needed because a line of the log does not repeat
- * what earlier lines have said about its hold. */
+/* Remembers each hold from its grant to its end, while the audit log is read. The line that ends a hold does not repeat
+ * what the earlier lines said about that hold. */
 #ifndef TOOLS_STATS_HOLDS_H
 #define TOOLS_STATS_HOLDS_H
 
@@ -10,8 +10,8 @@ struct holds {
 	void *tree; /* the root of a tsearch(3) tree of the holds, ordered by token */
 };
 
-/* Notes a run from the log or the status, and adds what is known of its hold: run::lost, run::counted, run::lingered and an
- * early outcome. Returns false if there is no memory. */
+/* Remembers a hold when `run` is its grant or reports its exit code. When `run` is the end or the current status of a
+ * hold, adds what was remembered, such as that exit code, to `run`. Returns false if there is no memory. */
 bool holds_note(struct holds *holds, struct run *run);
 
 void holds_finish(struct holds *holds);

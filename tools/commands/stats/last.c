@@ -1,4 +1,5 @@
-/* lokt last: whether a job's last run succeeded. Here: the command line, and whose runs count. */
+/* lokt last: reports whether a job's last run succeeded. This file parses the command line, and selects the users whose
+ * runs are considered. */
 #include "base/commands.h"
 
 #include <errno.h>

@@ -1,4 +1,4 @@
-/* Reads a line of the log without allocating, since there may be a million of them. */
+/* Parses one line of the audit log. It allocates no memory, since the log may have a million lines. */
 #ifndef TOOLS_STATS_LINE_H
 #define TOOLS_STATS_LINE_H
 

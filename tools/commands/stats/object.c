@@ -1,4 +1,4 @@
-/* lokt stats --json. See report.h. */
+/* Prints the output of `lokt stats --json`. See report.h. */
 #include <stdio.h>
 
 #include "core/base/outcome.h"

@@ -1,4 +1,4 @@
-/* The holders, waiters and freezes of status.json, as runs. */
+/* Converts each current holder, waiter and freeze in status.json to a struct run. */
 #ifndef TOOLS_STATS_PRESENT_H
 #define TOOLS_STATS_PRESENT_H
 

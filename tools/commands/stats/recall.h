@@ -9,24 +9,25 @@
 
 #define RECALL_ANYBODY (-1) /* the `uid` for recall_make() that selects the runs of all users */
 
-/* What jobs.json knows about the runs of one name. Times are milliseconds since 1970, and 0 stands for none. */
+/* What jobs.json records about the runs of one job. Times are milliseconds since 1970, or 0 if there is no such run. */
 struct recall {
 	struct run last;    /* the run that ended last; its token is 0 if there is none */
-	int64_t success_ms; /* when the last success ended */
-	/* An upper bound for the end of the last run without an outcome; 0 if no such run is known since the last
-	 * success. */
+	int64_t success_ms; /* when the last successful run ended */
+	/* An upper bound for when a run last ended without reporting an exit code. It is 0 if no such run is known since
+	 * the last success. */
 	int64_t untold_ms;
-	/* The time from which on the records are complete, so that they miss no success. INT64_MAX if the name has no
-	 * record. */
+	/* jobs.json is sure to have seen every success of the job after this time. INT64_MAX if jobs.json has no record
+	 * of the job. */
 	int64_t whole_ms;
 };
 
-/* Fills in `recall` from the records of `name` in jobs.json: from the record of the user `uid`, or with RECALL_ANYBODY from
- * all. `cluster` is true on a cluster's mount, where the last run also gets its host. */
+/* Fills in `recall` for the job `name` from `records`, the parsed jobs.json. It uses the runs of the user `uid`, or of
+ * all users if `uid` is RECALL_ANYBODY. If `cluster` is true, it also copies the host of the last run. */
 void recall_make(
 	struct recall *recall, const cJSON *records, const char *name, int64_t uid, bool cluster);
 
-/* Gives a run the outcome that a record of `name` has for its token, if there is one. */
+/* Looks up `run` by its token in `records`, the parsed jobs.json. If it is the last run of the job `name` there, copies
+ * the exit code or signal into `run`. */
 void recall_outcome(struct run *run, const cJSON *records, const char *name);
 
 #endif

@@ -1,5 +1,5 @@
-/* The data for one lock's timeline: the last runs, refusals and freezes, and the current holders and waiters.
- * A run is one row of the timeline: a hold, a wait, a series of refusals, or a freeze (which blocks new grants). */
+/* Collects the rows of one lock's timeline for `lokt stats NAME`. Each row is a struct run: a recent or current hold,
+ * wait, series of refusals, or freeze. */
 #ifndef TOOLS_STATS_RECENT_RUNS_H
 #define TOOLS_STATS_RECENT_RUNS_H
 

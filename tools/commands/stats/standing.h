@@ -1,4 +1,4 @@
-/* The result of `lokt last` for one name, and the command's three output formats. */
+/* Decides the verdict of `lokt last` for each job, and formats the verdicts as text, JSON or metrics. */
 #ifndef TOOLS_STATS_STANDING_H
 #define TOOLS_STATS_STANDING_H
 
@@ -6,52 +6,56 @@
 #include "recall.h"
 #include "stats_query.h"
 
-/* An answer: the exit code, a word for JSON, and a phrase for people. */
+/* What `lokt last` concludes about a job: an exit code, a word for the JSON output, and a phrase for the text output. */
 struct verdict {
 	int code;
 	const char *word, *phrase;
 };
 
-/* What `lokt last` knows about the runs of one name. A run in it whose token is 0 means that there is no such run. */
+/* What `lokt last` knows about the runs of one job. `last` and `success` have the token 0 if there is no such run. */
 struct standing {
 	const char *name;
-	bool logged;              /* the log or the status has the name, even if no run counts */
+	bool logged; /* true if the name occurs at all in the audit log or status.json */
 	struct run last, success; /* the last run that ended, and the last that succeeded */
-	/* When the last success ended, since 1970, or 0. It can be set while `success` is empty, if jobs.json has only the
-	 * time. */
+	/* When the last successful run ended, in ms since 1970, or 0. It can be set while `success` is empty, because
+	 * jobs.json may have only the time of that run. */
 	int64_t success_ms;
-	uint64_t gaps;     /* the number of gaps in the log before the run `last` ended */
-	int64_t untold_ms; /* when the last run without an outcome ended, or 0 */
-	uint64_t running;  /* the number of holders */
+	uint64_t gaps; /* how many gaps the audit log has before the end of the job's last run */
+	int64_t untold_ms; /* when a run last ended without reporting an exit code, or 0 */
+	uint64_t running;  /* the number of the lock's current holders */
 	int64_t held_ms;   /* how long the oldest current holder has held the lock, or 0 */
-	const struct verdict *verdict; /* set by standing_judge() */
+	const struct verdict *verdict; /* whether the job is healthy; set by standing_judge() */
 };
 
-/* Notes a run of this name. `coverage` is that of the log up to the run's line. */
+/* Adds one of a job's runs to what `standing` knows about the job. `coverage` describes the part of the audit log that
+ * has been read so far. */
 void standing_add(
 	struct standing *standing, const struct run *run, const struct coverage *coverage);
 
-/* Moves standing::success_ms back to the time of the last success in jobs.json, if that is earlier. Call it for a success
- * with run::lingered: the log dates that by the end of its hold, and jobs.json may have the end of its command. */
+/* Lowers standing::success_ms to the time of the last success in jobs.json (`records`), if that is earlier. Call it if
+ * the hold may have outlasted the successful command (run::lingered). The time from the audit log is then the end of the
+ * hold, which is too late. */
 void standing_backdate(struct standing *standing, const cJSON *records);
 
-/* Sets the verdict. `within_ms` is --within, or 0. `current` is false if the query may lack the newest runs. */
+/* Decides whether the job is healthy, and sets standing::verdict. `within_ms` is the value of --within, or 0. If
+ * `current` is false, the newest runs may be missing, and the verdict is "unavailable". */
 void standing_judge(struct standing *standing, const struct stats_query *query, int64_t within_ms,
 	bool current);
 
-/* Returns true if the log has left the verdict open, and the records may know more. */
+/* Returns true if the audit log gave no verdict, because it has a gap or no finished run of the job. jobs.json may then
+ * give one. */
 bool standing_is_open(const struct standing *standing);
 
-/* Adds what jobs.json knows (`recall`) to a standing whose verdict the log has left open, and sets the verdict again.
- * standing_is_open() must be true. */
+/* Adds the job's runs from jobs.json (`recall`) to `standing`, and decides the verdict again. Call it only if the audit
+ * log gave no verdict, as standing_is_open() reports. */
 void standing_recall(struct standing *standing, const struct recall *recall,
 	const struct stats_query *query, int64_t within_ms);
 
-/* Appends the verdicts of `count` names to `text`, as lines for people. */
+/* Appends the verdicts of `count` jobs to `text`, as one readable line for each job. */
 void standings_spell(struct text *text, const struct standing *all, size_t count, int64_t now_ms);
-/* Appends the verdicts of `count` names to `text`, as one JSON object. */
+/* Appends the verdicts of `count` jobs to `text`, as one JSON object. */
 void standings_write(struct text *text, const struct standing *all, size_t count, int64_t now_ms);
-/* Appends the verdicts of `count` names to `text`, as metrics for Prometheus. */
+/* Appends the verdicts of `count` jobs to `text`, as metrics for Prometheus. */
 void standings_measure(struct text *text, const struct standing *all, size_t count);
 
 #endif

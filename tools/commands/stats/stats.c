@@ -1,4 +1,5 @@
-/* lokt stats: what ran, who waited and what failed. Here: the command line, and the lines around the report. */
+/* lokt stats: reports what ran, who waited and what failed. This file parses the command line, and prints the report with
+ * the notes around it. */
 #include "base/commands.h"
 
 #include <errno.h>

@@ -11,28 +11,31 @@
 #include "recent_runs.h"
 #include "tally.h"
 
-/* The part of the history that the log covers. Times are milliseconds since 1970, or 0 if the log is empty. */
+/* Describes which period the audit log covers, and whether it has gaps. Times are milliseconds since 1970, or 0 if the
+ * log is empty. */
 struct coverage {
 	uint64_t first_seq, last_seq;
 	uint64_t gaps;
-	/* Times of the first line, and of the first line after the last gap. */
+	/* The time of the audit log's first line, and the time since which the log has no gap. */
 	int64_t first_ms, complete_ms;
-	/* The time of the last log line that reports damage or a restore, or 0. Such a loss affects the records in
-	 * jobs.json too. */
+	/* When the audit log last reported that it had lost lines, through damage or a restore from a backup, or 0.
+	 * jobs.json may also lack runs from before that time. */
 	int64_t loss_ms;
-	/* True if the log's last line so far was unreadable or is missing. Any next line then counts as following a gap. */
+	/* True if the audit log, as read so far, ends in a gap: its last line is unreadable, or lines are missing at its
+	 * end. */
 	bool broken;
 };
 
 struct stats_query {
-	/* Input, set by the caller. */
+	/* The caller sets the members from here to `data`, as the input of the query. */
 	struct target target; /* the lock to report on; an empty name means all locks */
 	int64_t since_ms;     /* --since, in ms since 1970; 0 means the whole history */
-	/* If set, `see` gets each run of each name, in the order of the log and then from the status. Nothing is counted. */
+	/* An optional callback. If it is set, the query counts nothing, and passes the events of all locks to the
+	 * callback instead: first those in the audit log, then those in status.json. */
 	present_visit *see;
 	void *data;
 
-	/* Output, set by stats_query_run(). */
+	/* The members from here on are the output, which stats_query_run() sets. */
 	int64_t now_ms;
 	struct coverage coverage;
 	struct tally tally;

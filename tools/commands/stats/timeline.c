@@ -1,4 +1,5 @@
-/* The timeline of lokt stats NAME: a line for each entry, with a bar on a common axis. See report.h. */
+/* Draws the timeline of `lokt stats NAME`. Each run gets a line with a bar, and all bars share one time axis. See
+ * report.h. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,14 +1,14 @@
-/* The part of the screen that lists the jobs in trouble, in the words of `lokt jobs`. */
+/* Draws the pane of `lokt top` that lists the unhealthy jobs. It describes them as `lokt jobs` does. */
 #ifndef TOOLS_TOP_TROUBLE_PANE_H
 #define TOOLS_TOP_TROUBLE_PANE_H
 
 struct top;
 
-/* Returns the height of the pane of jobs in trouble, out of `room` lines. It is 0 if no job is in trouble. It is at most
- * half of `room`, unless the list of locks needs less than the other half. */
+/* Returns how many screen lines the pane of unhealthy jobs gets, or 0 if there are no such jobs. The pane shares `room`
+ * lines with the list of locks. It takes more than half only if the list leaves those lines unused. */
 int trouble_pane_lines(const struct top *top, int room);
 
-/* Draws the pane of jobs in trouble, `lines` high, from screen row `y` down. */
+/* Draws the pane of unhealthy jobs. It starts at screen row `y`, and is `lines` rows high. */
 void trouble_pane_draw(const struct top *top, int y, int lines);
 
 #endif

@@ -1,4 +1,4 @@
-/* Draws a run on the terminal: the picture and its figures. Also reads the keys. */
+/* Draws the running mosaic demo on the terminal, with its picture and statistics. Also reads the user's key presses. */
 #ifndef MOSAIC_SCREEN_VIEW_H
 #define MOSAIC_SCREEN_VIEW_H
 

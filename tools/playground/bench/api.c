@@ -1,4 +1,5 @@
-/* The routes of the benchmark. The generator is a process of its own, so it outlives any node. */
+/* Handles the HTTP requests that control the benchmark. The load comes from a separate process, so a run continues when a
+ * node is killed. */
 #include <limits.h>
 #include <signal.h>
 #include <spawn.h>

@@ -1,4 +1,4 @@
-/* The benchmark, as the rest of the playground sees it. */
+/* Declares the benchmark's entry points: its HTTP routes and its command. */
 #ifndef PLAYGROUND_BENCH_BENCH_H
 #define PLAYGROUND_BENCH_BENCH_H
 

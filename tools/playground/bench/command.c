@@ -1,4 +1,4 @@
-/* lokt demo playground bench: one run, from its flags to its figures. */
+/* lokt demo playground bench: parses the flags, runs the benchmark once, and prints the results. */
 #include <errno.h>
 #include <signal.h>
 #include <stdlib.h>

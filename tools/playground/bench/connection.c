@@ -1,4 +1,4 @@
-/* See connection.h. It reads only replies of the playground, which are never chunked. */
+/* See connection.h. Chunked HTTP replies are not supported, because the playground never sends this client any. */
 #include "connection.h"
 
 #include <errno.h>

@@ -1,4 +1,4 @@
-/* Non-blocking HTTP connections to the nodes of this playground, each with one request at a time. */
+/* Manages the benchmark's non-blocking HTTP connections to the playground's nodes. Each carries one request at a time. */
 #ifndef PLAYGROUND_BENCH_CONNECTION_H
 #define PLAYGROUND_BENCH_CONNECTION_H
 

@@ -1,5 +1,5 @@
-/* The items that a benchmark run works on. Their ids are fixed, so a run reuses any items that an earlier run left
- * behind. */
+/* Creates, accesses and deletes the database items that a benchmark run works on. Their ids are fixed, so a run reuses
+ * any items that an earlier run left behind. */
 #ifndef PLAYGROUND_BENCH_FIXTURE_H
 #define PLAYGROUND_BENCH_FIXTURE_H
 
@@ -9,16 +9,17 @@ enum { FIXTURE_ITEMS = 64 };
 
 enum operation { OP_CREATE, OP_WRITE, OP_READ, OP_DELETE };
 
-/* Creates the items with descriptions of `size` bytes. Returns false if that takes too long. */
+/* Creates the benchmark's items, each with a description of `size` bytes. Returns false on a timeout. */
 bool fixture_create(size_t size);
 
-/* Starts a request about an item. */
+/* Starts an HTTP request to `node` that performs `operation` on the benchmark's item number `item`. */
 void fixture_send(struct connection *connection, int node, enum operation operation, unsigned item);
 
-/* Deletes the items. Returns false if that takes too long. */
+/* Deletes the benchmark's items. Returns false on a timeout. */
 bool fixture_remove(void);
 
-/* Returns the first running node from `node` on, in a circle, or that node if none runs. */
+/* Returns `node` if it is running, or else the next running node, wrapping around after the last. If no node is running,
+ * returns `node` modulo NODES. */
 int fixture_node(int node);
 
 /* Returns true if all nodes of the playground are stopped or are stopping. */

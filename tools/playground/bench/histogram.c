@@ -1,4 +1,4 @@
-/* See histogram.h. Each doubling of the latency has HISTOGRAM_STEPS buckets. */
+/* See histogram.h. The range from one power of two to the next is divided into HISTOGRAM_STEPS buckets. */
 #include "histogram.h"
 
 #include <sys/param.h>

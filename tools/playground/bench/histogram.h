@@ -1,4 +1,4 @@
-/* Latencies in microseconds, in buckets that are under 1% wide. */
+/* Counts latencies, in microseconds, in a histogram whose buckets are accurate to 1%. */
 #ifndef PLAYGROUND_BENCH_HISTOGRAM_H
 #define PLAYGROUND_BENCH_HISTOGRAM_H
 

@@ -1,5 +1,5 @@
-/* See load.h. At a fixed rate, request N is planned for N / rate seconds and belongs to client
- * N modulo concurrency. A client that is held up sends its requests late, and their wait counts. */
+/* See load.h. At a fixed rate, request N is due N / rate seconds after the start, and is sent by client N modulo
+ * concurrency. If a client sends a request late, the delay counts as part of the latency. */
 #include "load.h"
 
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* The load generator. */
+/* Generates the benchmark's load: sends requests to the playground's nodes, and measures their latency. */
 #ifndef PLAYGROUND_BENCH_LOAD_H
 #define PLAYGROUND_BENCH_LOAD_H
 

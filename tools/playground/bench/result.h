@@ -1,4 +1,4 @@
-/* The figures of a benchmark run, as JSON and as text. */
+/* Formats the results of a benchmark run as JSON and as text. */
 #ifndef PLAYGROUND_BENCH_RESULT_H
 #define PLAYGROUND_BENCH_RESULT_H
 
@@ -17,10 +17,11 @@ enum bench_state {
 	BENCH_FAILED
 };
 
-/* The requests of a span of time. */
+/* Statistics of the benchmark's requests during one period of time. */
 struct tally {
 	int64_t us;
-	int64_t ops, bytes_sent, bytes_received; /* of those that succeeded within the span */
+	/* Totals for the requests that succeeded in this period. */
+	int64_t ops, bytes_sent, bytes_received;
 	struct histogram latency;
 };
 
@@ -29,19 +30,20 @@ struct result {
 	enum bench_state state;
 	struct plan plan;
 	struct tally total, recent;
-	int64_t reads, writes, by_node[NODES]; /* all successes, also those after the end */
+	/* Counts of successful requests, including those answered after the run's time was up. */
+	int64_t reads, writes, by_node[NODES];
 	int64_t errors;
-	int64_t unsent;    /* requests that were planned before the end, but never sent */
-	char trouble[160]; /* the latest failure */
+	int64_t unsent;    /* requests that were due during the run, but were never sent */
+	char trouble[160]; /* the message about the latest failure */
 };
 
-/* Returns the status of the API, which the caller deletes. */
+/* Returns the benchmark's state and figures as JSON for the HTTP API. The caller deletes the JSON. */
 cJSON *result_json(const struct result *result);
 
-/* Prints one line about the recent span. */
+/* Prints one line of progress, with the figures since the previous such line. */
 void result_print_progress(const struct result *result);
 
-/* Prints the figures of the whole run, and the method. */
+/* Prints the figures of the whole benchmark run, and explains how they were measured. */
 void result_print(const struct result *result);
 
 #endif

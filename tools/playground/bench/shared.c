@@ -1,4 +1,5 @@
-/* See shared.h. The status is kept twice, so a generator that is killed halfway leaves one whole. */
+/* See shared.h. The file has two copies of the benchmark's status, so one is intact even if the writer is killed during
+ * an update. */
 #include "shared.h"
 
 #include <errno.h>

@@ -1,4 +1,5 @@
-/* A mapped file with the status of the latest run. The generator writes it, and all nodes read it. */
+/* Shares the status of the latest benchmark run through a memory-mapped file. The process that generates the load writes
+ * the file, and all nodes read it. */
 #ifndef PLAYGROUND_BENCH_SHARED_H
 #define PLAYGROUND_BENCH_SHARED_H
 

@@ -1,4 +1,4 @@
-/* The routes of /api/items. */
+/* Handles the HTTP requests below /api/items, which read and change the playground's database. */
 #include <curl/curl.h>
 #include <string.h>
 

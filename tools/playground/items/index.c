@@ -1,4 +1,4 @@
-/* See index.h. A write only marks its slot. The next search indexes the marked slots. */
+/* See index.h. Indexing is lazy: a write only marks the item as changed, and the next search indexes the marked items. */
 #include "index.h"
 
 #include <stdint.h>

@@ -1,5 +1,5 @@
-/* The search index: a bitmap of items for each hashed trigram, name and status.
- * A search intersects bitmaps and then checks only the items that remain. */
+/* Indexes the playground's items for searches. It keeps a bitmap of items for each hash of a trigram, a name or a status.
+ * A search intersects bitmaps, and then checks only the items that remain. */
 #ifndef ITEMS_INDEX_H
 #define ITEMS_INDEX_H
 

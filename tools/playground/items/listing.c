@@ -1,4 +1,4 @@
-/* See listing.h. Functions named *_take return false after they have replied with an error. */
+/* See listing.h. When a function named *_take returns false, it has already sent an HTTP error reply. */
 #include "listing.h"
 
 #include <limits.h>

@@ -1,4 +1,5 @@
-/* The list of items: search, paging, and whether each item is replicated. */
+/* Serves the list of items in the playground's database, with search and paging. The list also shows whether each item
+ * has reached all nodes. */
 #ifndef ITEMS_LISTING_H
 #define ITEMS_LISTING_H
 

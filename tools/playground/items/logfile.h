@@ -1,5 +1,6 @@
-/* The files on the mount that make up a log of items. The first is `log.jsonl`. A seal is a line that ends a file and names
- * the next file. Functions that return an int return 0 or an errno. */
+/* Reads and writes the database log, which has every change to the playground's database. The log is a chain of files on
+ * the mount, starting with `log.jsonl`. A file ends with a seal, a line that names the next file. Functions that return
+ * an int return 0 or an errno. */
 #ifndef ITEMS_LOGFILE_H
 #define ITEMS_LOGFILE_H
 
@@ -9,51 +10,60 @@
 #include "core/base/text.h"
 #include "model.h"
 
-/* The most bytes in one write, unless it has a single request. Each member of etcd keeps the last 6,000 in memory. */
+/* The most bytes in one write to the database log, unless a single change is larger. Writes must be small, because each
+ * member of etcd keeps the last 6,000 of them in memory. */
 #define LOGFILE_APPEND_MAX (32 * 1024)
 
-/* The name of the first file. The others have a UUID that begins with their number. */
+/* The name of the database log's first file, without ".jsonl". Each later file is named by a UUID that begins with the
+ * file's sequence number. */
 #define LOGFILE_FIRST "log"
 
-/* A reader's place in a log. */
+/* A reader's position in the database log, the chain of files that stores the playground's database. */
 struct logfile {
 	const char *mount;
 	char folder[PATH_MAX - 2 * ITEM_ID_SIZE];
 	char name[ITEM_ID_SIZE];
-	int fd;                       /* -1 while it is closed */
-	off_t offset;                 /* the end of the last line that was read */
-	char successor[ITEM_ID_SIZE]; /* from the first seal, or empty */
-	size_t weight; /* about the bytes that were read since the seal of a compaction */
+	int fd;       /* the file that is being read; -1 if none is open */
+	off_t offset; /* the file offset just after the last line that was read */
+	/* The name of the log's next file, or "" until the line that names it has been read. */
+	char successor[ITEM_ID_SIZE];
+	size_t weight; /* roughly how many bytes the log has grown since its last compaction */
 };
 
-/* Names a log in files/items. `below` is "", or a slash and a folder in there. */
+/* Initializes `log` for the database log in the mount's folder files/items. `below` is "", or a subfolder such as "/0a". */
 void logfile_init(struct logfile *log, const char *mount, const char *below);
 
-/* Creates the first file with its lines, all at once. Succeeds if it exists already. */
+/* Atomically creates the database log's first file, with `lines` as its contents. Also succeeds if the file exists
+ * already. */
 int logfile_create(const struct logfile *log, const struct text *lines);
 
-/* Closes the file if it is open, and opens another. Fails with ENOENT only if the mount runs. */
+/* Opens the file `name` of the database log, and closes the previous file. Returns 0, ENOENT if the file is missing,
+ * ENOTCONN if the whole mount is missing, or another errno. */
 int logfile_open(struct logfile *log, const char *name);
 
-/* Closes the file if it is open. */
+/* Closes the current file of the database log, if one is open. */
 void logfile_close(struct logfile *log);
 
-/* Calls `each` for every whole line that is new, up to the first seal. `json` is NULL if the line is none.
- * `each` must keep nothing that cJSON allocates. Only one thread at a time may read logs. */
+/* Calls `each` for every complete line of the open file that has not been read yet. It stops at the seal, the line that
+ * names the next file. `json` is the parsed line, or NULL if the line is not JSON. `each` must not keep memory that cJSON
+ * allocates. Only one thread at a time may call this function. */
 int logfile_read(struct logfile *log,
 	void (*each)(void *context, const char *line, const cJSON *json), void *context);
 
-/* Appends lines in one commit. After an error they may still be committed. */
+/* Appends lines to the open file with one write, so that etcd commits them together. After an error, they may have been
+ * committed all the same. */
 int logfile_append(const struct logfile *log, const char *lines, size_t len);
 
-/* Makes up the name of a successor. */
+/* Generates a unique name for the file that is to follow the current one in the database log. */
 void logfile_name_next(const struct logfile *log, char name[ITEM_ID_SIZE]);
 
-/* Creates that successor, and for a compaction an empty draft of the next first file. Then appends the seal. It does not use `log->fd`. */
+/* Ends the current file of the database log. It creates the next file, `name`, and appends a seal to the current one: a
+ * line that points to `name`. If `compacts` is true, it also creates the empty file that logfile_replace() fills. It does
+ * not use `log->fd`. */
 int logfile_seal(const struct logfile *log, const char *name, bool compacts);
 
-/* Makes a snapshot of all lines before that seal the first file, and removes the files that it replaces.
- * Fails with ENOENT if a later snapshot has come first. */
+/* Compacts the database log: replaces all files before the file `name` with a single one that contains `snapshot`. Call
+ * logfile_seal() with `compacts` first. Fails with ENOENT if a newer snapshot is already being installed or in place. */
 int logfile_replace(const struct logfile *log, const char *name, struct text *snapshot);
 
 #endif

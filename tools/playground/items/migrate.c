@@ -1,4 +1,4 @@
-/* See migrate.h. The new log is the snapshots of the old ones, one after another. */
+/* See migrate.h. The new database log begins with a snapshot of each of the 16 logs of Lokt 0.1.0. */
 #include "migrate.h"
 
 #include <errno.h>

@@ -1,4 +1,4 @@
-/* The fields of an item, and the rules for what a client may send. */
+/* Defines the fields of an item, a record in the playground's database, and validates the values that clients send. */
 #ifndef ITEMS_MODEL_H
 #define ITEMS_MODEL_H
 

@@ -1,4 +1,5 @@
-/* Tells the clients of the replication stream about each change of an item, on whichever node. */
+/* Sends an event to this node's browsers and other clients whenever an item of the playground's database changes, no
+ * matter which node changed it. */
 #ifndef ITEMS_NEWS_H
 #define ITEMS_NEWS_H
 

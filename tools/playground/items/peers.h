@@ -1,4 +1,4 @@
-/* Requests to the other nodes, for the replication check. */
+/* Sends HTTP requests to the other nodes, to check whether a change to an item has reached them. */
 #ifndef ITEMS_PEERS_H
 #define ITEMS_PEERS_H
 

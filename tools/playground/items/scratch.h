@@ -1,4 +1,5 @@
-/* Memory for the JSON of one line of the log. Every node parses every line, and malloc(3) would take most of that time. */
+/* Provides a fast allocator for cJSON, whose memory lasts while one line of the database log is handled. Every node parses
+ * every line, and malloc(3) would take most of that time. */
 #ifndef ITEMS_SCRATCH_H
 #define ITEMS_SCRATCH_H
 

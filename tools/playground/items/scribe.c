@@ -1,4 +1,5 @@
-/* See scribe.h. A datagram has the name of a file and the lines. Its reply is an errno. */
+/* See scribe.h. A node sends the scribe thread a datagram with a file name and the lines to append to that file. The
+ * reply is 0 or an errno. */
 #include "scribe.h"
 
 #include <errno.h>

@@ -1,5 +1,5 @@
-/* A commit costs far more than its lines. So busy nodes pass their lines to the scribe, a thread on
- * the leader's node, which appends those of all nodes with one write. */
+/* Combines the database writes of all nodes, because a commit in etcd costs about the same for one line as for many. Busy
+ * nodes send their lines to the scribe, a thread on the node of etcd's leader, which appends them all with one write. */
 #ifndef ITEMS_SCRIBE_H
 #define ITEMS_SCRIBE_H
 

@@ -1,4 +1,5 @@
-/* See store.h. The writer releases the mutex while it waits for a commit, so reads work without a quorum. */
+/* See store.h. The writing thread releases the store's mutex while it waits for a commit, so items can be read even while
+ * etcd has no quorum. */
 #include "store.h"
 
 #include <errno.h>

@@ -1,5 +1,6 @@
-/* The store of items: the log on the mount, and the table in memory that is built from it. Any thread may call the
- * functions that return an int. Each of them first reads the log's new lines, and returns 0 or the mount's errno. */
+/* Stores the items, which are the records of the playground's database. Changes go to a log on the mount, and a table in
+ * memory is built from that log. Any thread may call the functions that return an int. Each of them first reads the log's
+ * new lines, and returns 0 or the mount's errno. */
 #ifndef ITEMS_STORE_H
 #define ITEMS_STORE_H
 
@@ -7,38 +8,41 @@
 
 #include "table.h"
 
-/* A line that waits for its result. */
+/* A change to an item, as a line for the database log. It waits to be committed, and then gets the result. */
 struct pending {
 	STAILQ_ENTRY(pending) link;
 	char *line;
-	int err; /* of the mount; the line may still apply */
+	int err; /* 0, or the mount's errno; after an error the change may still take effect */
 	enum verdict verdict;
-	struct version *version; /* the item after the line, or NULL */
+	struct version *version; /* the item's newest version after this change, or NULL */
 	void (*done)(struct pending *pending);
 };
 
 STAILQ_HEAD(pendings, pending);
 
-/* Names the mount, before any other call. It does no I/O. */
+/* Sets the mount point on which the items are stored. Call it before any other function of the store. It does no I/O. */
 void store_init(const char *mount);
 
-/* Commits the first lines of `queue`, or fails all, and moves those to `finished`. Only one thread may call it. */
+/* Commits as many changes from the head of `queue` as fit in one write, and moves them to `finished`. After an error, it
+ * moves all changes there with the errno. Only one thread may call it. */
 void store_write(struct pendings *queue, struct pendings *finished);
 
-/* Replaces the log with a snapshot, if it has grown by the size of one and `slack` bytes. Writes go on meanwhile.
- * After an error the next compaction does the work. Only one thread may call it. */
+/* Replaces the database log with a snapshot, once the log has grown by the size of a snapshot plus `slack` bytes. Writes
+ * continue meanwhile. Errors are ignored, since the next compaction makes up for them. Only one thread may call it. */
 void store_compact(size_t slack);
 
-/* Removes the logs of version 0.1.0. It reads no lines, and fails with EBADF until the new log is open. */
+/* Removes the database logs that Lokt 0.1.0 has left behind. Fails with EBADF until another call has opened the current
+ * database log. */
 int store_tidy(void);
 
-/* Adds the versions of an item to `found`, oldest first. */
+/* Adds all stored versions of the item `id` to `found`, oldest first. */
 int store_history(const char *id, struct versions *found);
 
-/* Adds the matching items to `found`. */
+/* Adds the items that match `query` to `found`. */
 int store_search(const struct query *query, struct versions *found);
 
-/* Stores how many changes this node has applied, and unless `recent` is NULL the last of them. */
+/* Sets `*seq` to the number of item changes that this node has applied. Unless `recent` is NULL, copies the latest
+ * changes into it. */
 int store_position(long long *seq, struct change recent[TABLE_RECENT]);
 
 #endif

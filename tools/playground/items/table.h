@@ -1,4 +1,5 @@
-/* The items in memory. The same lines give the same table on every node. */
+/* Keeps the playground's items in memory, and applies the lines of the database log to them. All nodes apply the same lines,
+ * so they all get the same table. */
 #ifndef ITEMS_TABLE_H
 #define ITEMS_TABLE_H
 

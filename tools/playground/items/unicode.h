@@ -1,4 +1,4 @@
-/* UTF-8 text, whatever the locale of the process is. */
+/* Handles case and white space in UTF-8 text, independently of the process's locale. */
 #ifndef ITEMS_UNICODE_H
 #define ITEMS_UNICODE_H
 

@@ -1,4 +1,5 @@
-/* One version of an item. It never changes, so a request can use it without a lock. */
+/* Represents one version of an item in the playground's database. A version never changes, so a thread can read it
+ * without a mutex. */
 #ifndef ITEMS_VERSION_H
 #define ITEMS_VERSION_H
 

@@ -1,4 +1,4 @@
-/* The thread that gathers this node's changes, and commits many at a time. */
+/* Runs the thread that queues this node's changes to items, and commits many of them at a time. */
 #ifndef ITEMS_WRITER_H
 #define ITEMS_WRITER_H
 

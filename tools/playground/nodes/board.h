@@ -1,5 +1,6 @@
-/* The board is a file that all processes of a playground map. Web servers write orders and reports
- * on it, and supervisors carry out the orders. Reading it never waits for a paused or dead node. */
+/* Defines the playground's shared memory, a mapped file called the board. Web servers write their node's status there,
+ * and orders such as "kill node 1". The nodes' supervisor carries out the orders. Reading the board never blocks, even if
+ * a node is paused or dead. */
 #ifndef PLAYGROUND_NODES_BOARD_H
 #define PLAYGROUND_NODES_BOARD_H
 

@@ -1,4 +1,5 @@
-/* The HTTP API of the cluster: its status, a stream of status updates, and the faults that users can inject. */
+/* Serves the HTTP API of the playground's cluster: its status, a stream of status updates, and the faults that users can
+ * inject. */
 #include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* The playground's directory. `wanted` is the value of --dir, or NULL for the default. */
+/* Opens, creates and removes the playground's directory. `wanted` is the value of --dir, or NULL for the default. */
 #ifndef PLAYGROUND_NODES_DIRECTORY_H
 #define PLAYGROUND_NODES_DIRECTORY_H
 

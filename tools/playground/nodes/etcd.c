@@ -1,4 +1,4 @@
-/* See etcd.h. The numbers of the fields are those of etcd's rpc.proto. */
+/* See etcd.h. The protobuf field numbers in this file come from etcd's rpc.proto. */
 #include "etcd.h"
 
 #include <stdlib.h>

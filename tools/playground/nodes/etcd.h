@@ -1,5 +1,5 @@
-/* Three calls of etcd's maintenance service, by gRPC. `id` is the node whose member is asked.
- * Each call has a time limit, and returns false if it fails. */
+/* Makes three gRPC calls to etcd's maintenance service. Each goes to the etcd member of node `id`, has a time limit, and
+ * returns false if it fails. */
 #ifndef PLAYGROUND_NODES_ETCD_H
 #define PLAYGROUND_NODES_ETCD_H
 

@@ -1,4 +1,5 @@
-/* The janitor is a process that cleans up after a supervisor, even after one that got SIGKILL. */
+/* Runs the janitor, a process that kills the playground's nodes and removes their mounts when their supervisor ends, even
+ * by SIGKILL. */
 #ifndef PLAYGROUND_NODES_JANITOR_H
 #define PLAYGROUND_NODES_JANITOR_H
 

@@ -1,4 +1,4 @@
-/* The API of the mosaic: it orders runs, and reads their tiles from the ledger. */
+/* Serves the HTTP requests that start and stop the mosaic demo, and that fetch the tiles painted so far. */
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>

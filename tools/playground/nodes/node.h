@@ -1,15 +1,16 @@
-/* Starts and stops the processes of one node, following the orders in the shared file of board.h. Only the node's
- * supervisor calls these functions. */
+/* Starts, pauses and stops the processes of one playground node, as requested in the shared memory (board.h). Only the
+ * process that supervises the node calls these functions. */
 #ifndef PLAYGROUND_NODES_NODE_H
 #define PLAYGROUND_NODES_NODE_H
 
 #include "board.h"
 
-/* Creates the node's directories, and enters it on the board as starting. */
+/* Makes the caller the supervisor of node `id`. Creates the node's directories, and marks the node as starting in the
+ * shared memory (board.h). */
 void node_adopt(int id);
 
-/* Takes the next step towards the orders, without waiting. Returns a part that has ended without
- * an order, or PARTS. Such a part is started again a second later. */
+/* Starts or signals the processes of node `id` to bring it closer to its requested state. It does not block. Returns
+ * which of the processes has crashed, or PARTS if none has. A crashed process is restarted a second later. */
 enum part node_step(int id);
 
 #endif

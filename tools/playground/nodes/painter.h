@@ -1,4 +1,5 @@
-/* Runs `lokt demo mosaic` as a child of a supervisor, so that it outlives any node. */
+/* Runs `lokt demo mosaic` for the playground. The demo is a child of the process that supervises the nodes, so it
+ * continues when a node is killed. */
 #ifndef PLAYGROUND_NODES_PAINTER_H
 #define PLAYGROUND_NODES_PAINTER_H
 

@@ -1,4 +1,4 @@
-/* How each process of a node is started. */
+/* Starts each of the processes that make up a playground node. */
 #ifndef PLAYGROUND_NODES_PARTS_H
 #define PLAYGROUND_NODES_PARTS_H
 

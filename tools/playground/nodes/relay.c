@@ -1,4 +1,4 @@
-/* See relay.h. Each connection has a thread. */
+/* See relay.h. Each connection between two etcd members is forwarded by a thread of its own. */
 #include "relay.h"
 
 #include <errno.h>

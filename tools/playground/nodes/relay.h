@@ -1,4 +1,5 @@
-/* Members of etcd reach each other only through relays, so a partition needs no firewall. */
+/* Forwards the traffic between the playground's etcd members. A relay can drop that traffic, so it simulates a network
+ * partition without a firewall. */
 #ifndef PLAYGROUND_NODES_RELAY_H
 #define PLAYGROUND_NODES_RELAY_H
 

@@ -1,4 +1,5 @@
-/* Each web server samples its own member of etcd and its own mount, and reports on the board. */
+/* Samples the state of a node's etcd member and mount, and publishes it in the playground's shared memory (board.h). Each
+ * web server does this for its own node. */
 #ifndef PLAYGROUND_NODES_REPORT_H
 #define PLAYGROUND_NODES_REPORT_H
 

@@ -1,4 +1,4 @@
-/* See storage_api.h. A snapshot's name holds its time, its revision and how long it took. */
+/* See storage_api.h. The file name of an etcd snapshot records when it was saved, its revision, and how long saving took. */
 #include "storage_api.h"
 
 #include <dirent.h>

@@ -1,4 +1,4 @@
-/* The API for the disk use of etcd: its write-ahead log, its database and snapshots of that. */
+/* Serves the HTTP requests that report the disk use of etcd, and that save snapshots of etcd's database. */
 #ifndef PLAYGROUND_NODES_STORAGE_API_H
 #define PLAYGROUND_NODES_STORAGE_API_H
 

@@ -1,4 +1,5 @@
-/* The supervisor is the parent of the processes of all three nodes, or of one that runs alone. */
+/* Runs the supervisor, the process that starts the playground's nodes and is the parent of their processes. It manages
+ * all three nodes, or a single one with --node-id. */
 #ifndef PLAYGROUND_NODES_SUPERVISOR_H
 #define PLAYGROUND_NODES_SUPERVISOR_H
 

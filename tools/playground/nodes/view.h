@@ -1,4 +1,4 @@
-/* The state of the whole cluster, derived from the reports of its nodes. */
+/* Computes the state of the playground's cluster from what each node reports about itself. */
 #ifndef PLAYGROUND_NODES_VIEW_H
 #define PLAYGROUND_NODES_VIEW_H
 

@@ -1,4 +1,5 @@
-// Starts the page. A panel is a <section> in index.html and a module in panels/ that is imported here.
+// Starts the playground's web page. Each panel of the page consists of a <section> in index.html and a module in panels/,
+// which this file imports.
 import './panels/cluster.js';
 import './panels/story.js';
 import './panels/mosaic.js';

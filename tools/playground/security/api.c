@@ -1,4 +1,5 @@
-/* /_playground/security: the caller's session, the figures and the settings. */
+/* Handles the HTTP requests below /_playground/security, which concern the caller's login, the counts of refused
+ * requests, and the security settings. */
 #include <errno.h>
 #include <string.h>
 #include <unistd.h>

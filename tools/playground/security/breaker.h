@@ -1,4 +1,4 @@
-/* The circuit breaker: refuses requests at once while the mount hangs, so they do not pile up. */
+/* Implements a circuit breaker: while the mount hangs, HTTP requests are refused at once, so that they do not pile up. */
 #ifndef PLAYGROUND_SECURITY_BREAKER_H
 #define PLAYGROUND_SECURITY_BREAKER_H
 

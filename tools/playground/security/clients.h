@@ -1,4 +1,5 @@
-/* The connections and token buckets of each address on this node, in a table of fixed size. */
+/* Counts the connections of each client IP address, and limits its request rate with token buckets. The table of
+ * addresses has a fixed size. */
 #ifndef PLAYGROUND_SECURITY_CLIENTS_H
 #define PLAYGROUND_SECURITY_CLIENTS_H
 

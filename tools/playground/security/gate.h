@@ -1,4 +1,5 @@
-/* The checks in front of every request: IP rules, connection limit, rate limit, login and role. */
+/* Checks each HTTP request before it is handled: against the IP rules, the connection and rate limits, and the client's
+ * login and role. */
 #ifndef PLAYGROUND_SECURITY_GATE_H
 #define PLAYGROUND_SECURITY_GATE_H
 

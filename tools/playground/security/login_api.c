@@ -1,4 +1,4 @@
-/* Login and logout. */
+/* Handles the HTTP requests for login and logout. */
 #include <errno.h>
 #include <stdio.h>
 

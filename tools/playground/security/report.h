@@ -1,11 +1,11 @@
-/* A node's security figures. They are in the shared file of nodes/board.h, so each node can show the figures of all
- * nodes. */
+/* Defines the counters of the requests that a node's web server has allowed and refused. They are kept in shared memory
+ * (nodes/board.h), so each node can show the counters of all nodes. */
 #ifndef PLAYGROUND_SECURITY_REPORT_H
 #define PLAYGROUND_SECURITY_REPORT_H
 
 #include <stdint.h>
 
-/* The checks that can refuse a request, in their order. */
+/* The checks that can refuse an HTTP request, in the order in which they run. */
 enum guard {
 	GUARD_FIREWALL,
 	GUARD_CONNECTIONS,
@@ -16,17 +16,20 @@ enum guard {
 	GUARDS
 };
 
-/* How many blocked addresses a node remembers. */
+/* How many recently refused IP addresses a node remembers. */
 enum { BLOCKED_KEPT = 16 };
 
-/* Only the node's web server writes this. */
+/* One node's security counters and the state of its circuit breaker. Only that node's web server writes them. */
 struct security_report {
 	_Atomic uint64_t allowed, refused[GUARDS];
 	_Atomic int connections;
 	_Atomic unsigned blocked_count;
-	_Atomic uint32_t blocked[BLOCKED_KEPT]; /* a ring of addresses; 0 is none */
-	_Atomic int64_t probe_ms;               /* since when the probe waits for the mount, or 0 */
-	_Atomic int64_t trial_ms;               /* the circuit is half-open until then */
+	/* A ring of recently refused IP addresses; 0: unused. */
+	_Atomic uint32_t blocked[BLOCKED_KEPT];
+	/* When the statfs(2) call that tests the mount for a hang began, or 0 if none is in progress. */
+	_Atomic int64_t probe_ms;
+	/* After the mount has recovered from a hang, only one request at a time is admitted until this time. */
+	_Atomic int64_t trial_ms;
 };
 
 #endif

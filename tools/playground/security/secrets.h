@@ -1,4 +1,5 @@
-/* The key of the nodes and the passwords of the roles, in the playground's directory. */
+/* Manages the key with which the nodes authenticate to each other, and the password of each login role. They are stored
+ * in the playground's directory. */
 #ifndef PLAYGROUND_SECURITY_SECRETS_H
 #define PLAYGROUND_SECURITY_SECRETS_H
 

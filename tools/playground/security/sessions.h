@@ -1,5 +1,5 @@
-/* Sessions. Each is an empty file on the mount, named HASH.ROLE.TIME. A thread copies the names to
- * memory, so checking a token works while the mount hangs. */
+/* Stores the playground's login sessions. Each is an empty file on the mount, named HASH.ROLE.TIME. A thread copies the
+ * names to memory, so a login can be checked even while the mount hangs. */
 #ifndef PLAYGROUND_SECURITY_SESSIONS_H
 #define PLAYGROUND_SECURITY_SESSIONS_H
 

@@ -1,5 +1,5 @@
-/* The limits and IP rules. All nodes read one file in the directory, so they need no quorum.
- * An address is IPv4 in host order. */
+/* Stores the web servers' rate limits, connection limits and IP rules. They are in a plain file that all nodes read, so
+ * they work without etcd's quorum. Addresses are IPv4, in host byte order. */
 #ifndef PLAYGROUND_SECURITY_SETTINGS_H
 #define PLAYGROUND_SECURITY_SETTINGS_H
 

@@ -1,5 +1,5 @@
-/* The test-* endpoints. They send real requests to this node's own port. The requests come from
- * spare loopback addresses, so they do not use up the caller's limits. */
+/* Handles the test-* HTTP endpoints, which demonstrate protections such as the rate limit by sending real requests to
+ * this node. Those requests come from spare loopback addresses, so they do not use up the caller's limits. */
 #ifndef PLAYGROUND_SECURITY_TRIALS_H
 #define PLAYGROUND_SECURITY_TRIALS_H
 

@@ -1,4 +1,4 @@
-/* The server's one reader of the mount's audit log. */
+/* Follows the mount's audit log in a single thread, on behalf of all clients of the web server. */
 #ifndef TOOLS_PLAYGROUND_WEB_AUDIT_H
 #define TOOLS_PLAYGROUND_WEB_AUDIT_H
 

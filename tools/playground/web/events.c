@@ -1,5 +1,5 @@
-/* All clients share the newest state of each stream and one ring of audit lines. A client has only
- * its position and the batch that it is being sent, so a slow one delays nothing. */
+/* Buffers the Server-Sent Events. All clients share one copy of each stream's latest state, and one ring of audit log
+ * lines. Each client has only its own position and the data being sent to it, so a slow client does not delay the others. */
 #include "events.h"
 
 #include <inttypes.h>

@@ -1,5 +1,5 @@
-/* Server-Sent Events: the streams below /_playground/events/. Any thread may publish, and
- * publishing never waits for a client. */
+/* Serves the streams of Server-Sent Events below /_playground/events/. Any thread may publish an event, and publishing
+ * never waits for a client. */
 #ifndef TOOLS_PLAYGROUND_WEB_EVENTS_H
 #define TOOLS_PLAYGROUND_WEB_EVENTS_H
 

@@ -1,7 +1,7 @@
-/* Routes, requests and replies, as a module of the API sees them.
+/* Declares what the playground's HTTP handlers use to define routes, read requests and send replies.
  *
- * Handlers run concurrently on worker threads, and may block. A handler replies exactly once.
- * All strings of a request are valid UTF-8, and live until its handler returns. */
+ * Handlers run concurrently on worker threads, and may block. A handler replies exactly once. All strings of a request
+ * are valid UTF-8, and live until its handler returns. */
 #ifndef TOOLS_PLAYGROUND_WEB_HTTP_H
 #define TOOLS_PLAYGROUND_WEB_HTTP_H
 

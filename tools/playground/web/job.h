@@ -1,5 +1,5 @@
-/* Runs `lokt` on this node's mount for the page, and writes the shell line that does the same.
- * A job is in the web server's process group, so it pauses and ends with its node. */
+/* Runs a `lokt` command on this node's mount when the web page asks for it, and builds the equivalent shell line for
+ * display. The command is in the web server's process group, so it pauses and ends with its node. */
 #ifndef TOOLS_PLAYGROUND_WEB_JOB_H
 #define TOOLS_PLAYGROUND_WEB_JOB_H
 

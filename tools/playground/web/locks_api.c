@@ -1,5 +1,5 @@
-/* /_playground/locks: lists, takes, explains, freezes, thaws and breaks locks on this node's mount.
- * The reply to each action has the shell line that does the same. */
+/* Handles the HTTP requests below /_playground/locks, which list, take, explain, freeze, thaw and break locks on this
+ * node's mount. Each action's reply includes the equivalent shell command. */
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-/* The files of the page. */
+/* Serves the static files of the playground's web page. */
 #ifndef TOOLS_PLAYGROUND_WEB_PAGE_H
 #define TOOLS_PLAYGROUND_WEB_PAGE_H
 

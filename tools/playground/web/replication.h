@@ -1,4 +1,5 @@
-/* The sources of the replication stream: the audit log, its rate, and the time of a commit. */
+/* Starts the threads that feed the web page's stream of replication events. They send the audit log's lines, the
+ * operations per second, and the latency of a commit. */
 #ifndef TOOLS_PLAYGROUND_WEB_REPLICATION_H
 #define TOOLS_PLAYGROUND_WEB_REPLICATION_H
 

@@ -1,4 +1,4 @@
-/* Sends replies and errors. */
+/* Sends HTTP replies, including error replies. */
 #include <assert.h>
 #include <errno.h>
 #include <stdarg.h>

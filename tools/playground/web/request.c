@@ -1,4 +1,4 @@
-/* Reads and checks what a client sent. */
+/* Reads and validates the HTTP request that a client has sent. */
 #include "request.h"
 
 #include <ctype.h>

@@ -1,4 +1,4 @@
-/* The inside of a request, for the files of the server itself. */
+/* Defines the members of struct http_request, which http.h hides from ordinary request handlers. */
 #ifndef TOOLS_PLAYGROUND_WEB_REQUEST_H
 #define TOOLS_PLAYGROUND_WEB_REQUEST_H
 

@@ -1,4 +1,4 @@
-/* Passes each request to the module that has its route. */
+/* Passes each HTTP request to the handler for its method and path. */
 #ifndef TOOLS_PLAYGROUND_WEB_ROUTER_H
 #define TOOLS_PLAYGROUND_WEB_ROUTER_H
 

@@ -1,4 +1,4 @@
-/* The same-site rules: only the pages of the three nodes may use the server from a browser. */
+/* Refuses cross-site requests: in a browser, only pages from the playground's three nodes may use this server. */
 #ifndef TOOLS_PLAYGROUND_WEB_SITE_H
 #define TOOLS_PLAYGROUND_WEB_SITE_H
 

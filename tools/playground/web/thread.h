@@ -1,4 +1,4 @@
-/* Background threads of the web server. */
+/* Starts the background threads of the playground's web server. */
 #ifndef TOOLS_PLAYGROUND_WEB_THREAD_H
 #define TOOLS_PLAYGROUND_WEB_THREAD_H
 

@@ -1,4 +1,4 @@
-/* Listens, and takes each request from libmicrohttpd through the checks to the router. */
+/* Runs libmicrohttpd, applies the security checks to each HTTP request, and passes the request to the router. */
 #include "web.h"
 
 #include <errno.h>

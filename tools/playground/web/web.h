@@ -1,4 +1,4 @@
-/* The web server of one node. */
+/* Runs the web server of one playground node. */
 #ifndef TOOLS_PLAYGROUND_WEB_WEB_H
 #define TOOLS_PLAYGROUND_WEB_WEB_H
 

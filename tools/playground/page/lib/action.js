@@ -1,4 +1,4 @@
-// Feedback for clicks: the button is busy at once, and a message gives the outcome.
+// Gives feedback for a click: marks the button as busy at once, and later shows a message with the result.
 import { show } from './dom.js';
 import { capital } from './format.js';
 import { hurry } from './screen.js';

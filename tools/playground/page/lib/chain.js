@@ -1,4 +1,4 @@
-// Follows the audit log: keeps its newest lines, and checks that each names the hash of the one before.
+// Keeps the newest lines of the audit log, and checks that each line contains the hash of the previous line.
 /** @import { Line } from './types.js' */
 
 const KEPT = 24;

@@ -1,4 +1,4 @@
-// Finds, makes and updates elements. Strings only ever become text nodes.
+// Finds, creates and updates DOM elements. Strings are always inserted as text, never as HTML.
 
 /**
  * The element that matches. A selector such as "button.save" gives it the type of its tag.

@@ -1,6 +1,6 @@
-// The worker that follows the cluster for all tabs of one origin, and moves to another node when its node fails.
-// A browser opens only six connections to a server, so tabs cannot have streams of their own.
-// The tabs get a few summaries a second, however many events arrive.
+// Runs as a shared worker that receives the cluster's events for all browser tabs, and sends the tabs a few summaries a
+// second. If the node that it listens to fails, it switches to another. Tabs cannot have event streams of their own,
+// because a browser opens only six connections to a server.
 /** @import { Change, Status, Topics } from './types.js' */
 import { Chain } from './chain.js';
 import { answers, healthy, originOf } from './nodes.js';

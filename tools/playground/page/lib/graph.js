@@ -1,4 +1,4 @@
-// A line graph on a canvas: of the last 30 seconds, or of a whole run.
+// Draws a line graph on a canvas. The graph covers either the last 30 seconds or a whole benchmark run.
 import { number } from './format.js';
 import { later } from './screen.js';
 

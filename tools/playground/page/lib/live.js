@@ -1,4 +1,5 @@
-// Connects this tab to the worker in feed.js. It has the cluster's status, and subscriptions for the panels.
+// Connects this browser tab to the worker in feed.js. It keeps the cluster's latest status, and lets the panels subscribe
+// to updates.
 /** @import { Status, Topics } from './types.js' */
 
 const bus = new EventTarget();

@@ -1,4 +1,4 @@
-// Facts about nodes, for the tabs and for the feed.
+// Provides helpers that tell a node's URL and health. Both the page and the worker in feed.js use them.
 /** @import { Member } from './types.js' */
 
 /** The node's origin, under the host name by which the page was opened. @param {Member} node */

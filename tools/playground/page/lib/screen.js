@@ -1,5 +1,5 @@
-// Decides when the page is redrawn. It shares its CPUs with the cluster, and each frame is expensive without a GPU.
-// So a panel is drawn only while it is in view, and all panels share a few frames a second.
+// Limits how often the page is redrawn: a panel is drawn only while it is in view, and only a few times a second. The
+// browser shares its CPUs with the cluster, and drawing is expensive without a GPU.
 
 const FRAME_MS = 400;
 

@@ -1,4 +1,4 @@
-// The shapes of the data that several modules share.
+// Declares the JSDoc types that several modules share.
 
 /**
  * @typedef {object} Member One node of the cluster.

@@ -1,4 +1,4 @@
-// The newest lines of the audit log.
+// Shows the newest lines of the audit log.
 /** @import { Line } from '../lib/types.js' */
 import { find, list, make, show, tinted } from '../lib/dom.js';
 import { nodeOf, on } from '../lib/live.js';

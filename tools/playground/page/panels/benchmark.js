@@ -1,4 +1,4 @@
-// The benchmark: its settings, live graphs and results.
+// Draws the benchmark panel, with its settings, live graphs and results.
 import { act, onClick } from '../lib/action.js';
 import { get, poll, post } from '../lib/api.js';
 import { find, list, show, stamp } from '../lib/dom.js';

@@ -1,4 +1,5 @@
-// The cluster: whether the nodes agree, a card for each, and the buttons that break them.
+// Draws the cluster panel. It shows whether the nodes' audit logs agree, and a card for each node with buttons that inject
+// faults.
 /** @import { Member, Status } from '../lib/types.js' */
 import { onClick } from '../lib/action.js';
 import { post } from '../lib/api.js';

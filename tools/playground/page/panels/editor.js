@@ -1,4 +1,5 @@
-// The dialog that creates, changes and deletes an item, and shows its copies and history.
+// Runs the dialog that creates, changes and deletes a database item. It also shows the item's history, and its copy on
+// each node.
 /** @import { Item } from '../lib/types.js' */
 import { act, onClick } from '../lib/action.js';
 import { get, request } from '../lib/api.js';

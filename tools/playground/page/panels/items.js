@@ -1,4 +1,4 @@
-// The data explorer: a searchable table of items, a page at a time, and the newest changes.
+// Draws the data explorer: a searchable, paged table of the database's items, and a list of the newest changes.
 /** @import { Change, Item } from '../lib/types.js' */
 import { onClick } from '../lib/action.js';
 import { get, poll } from '../lib/api.js';

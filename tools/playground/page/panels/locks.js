@@ -1,4 +1,4 @@
-// Live locks with their holders and queues, and the buttons that take, explain, freeze and break them.
+// Shows the current locks with their holders and waiters, and the buttons that take, explain, freeze and break a lock.
 import { act, onClick } from '../lib/action.js';
 import { get, poll, post } from '../lib/api.js';
 import { find, list, show, stamp, tinted } from '../lib/dom.js';

@@ -1,4 +1,4 @@
-// The role in the top bar, and the login dialog. The session is a cookie that scripts cannot read.
+// Shows the user's role in the top bar, and runs the login dialog. The login is kept in a cookie that scripts cannot read.
 import { act } from '../lib/action.js';
 import { get, poll, post } from '../lib/api.js';
 import { find, make, show } from '../lib/dom.js';

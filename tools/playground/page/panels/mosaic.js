@@ -1,4 +1,4 @@
-// The mosaic: one pixel of the canvas for each tile.
+// Draws the picture of the mosaic demo on a canvas, with one pixel for each tile.
 import { onClick } from '../lib/action.js';
 import { get, poll, post } from '../lib/api.js';
 import { find, show, tinted } from '../lib/dom.js';

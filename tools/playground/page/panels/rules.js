@@ -1,4 +1,4 @@
-// The editor of the IP rules and limits, a part of the security panel.
+// Lets the user edit the IP rules and limits, in the security panel.
 import { act, onClick } from '../lib/action.js';
 import { get, request } from '../lib/api.js';
 import { find, list, make } from '../lib/dom.js';

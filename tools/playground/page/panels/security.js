@@ -1,4 +1,5 @@
-// The security panel: each protection with its figures and its test, and the permissions of the roles.
+// Draws the security panel. It shows each protection, such as the rate limit, with its counters and a test, and lists what
+// each login role may do.
 import { onClick } from '../lib/action.js';
 import { get, poll, post, request } from '../lib/api.js';
 import { find, make, show } from '../lib/dom.js';

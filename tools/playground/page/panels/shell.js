@@ -1,4 +1,5 @@
-// The Locks panel's terminal: the shell line of each action, newest first, and what its command prints.
+// Draws the terminal in the Locks panel. It shows the shell command for each of the user's actions, newest first, with the
+// command's output.
 import { request } from '../lib/api.js';
 import { find, make, show } from '../lib/dom.js';
 import { inView } from '../lib/screen.js';

@@ -1,4 +1,4 @@
-// Describes each change of the cluster in a sentence, the newest first.
+// Lists the changes in the cluster's state, one sentence for each, newest first.
 /** @import { Status } from '../lib/types.js' */
 import { find, make } from '../lib/dom.js';
 import { clock, count, duration } from '../lib/format.js';
