@@ -1,5 +1,5 @@
-/* The judge checks each simulated run against the promises of lokt-guard(7), without knowledge of guard's code. README.md
- * lists its checks. */
+/* Checks each simulated run of guard against the promises of lokt-guard(7), without knowledge of guard's code. README.md
+ * lists the checks. */
 #include <inttypes.h>
 #include <sys/wait.h>
 

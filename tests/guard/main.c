@@ -1,4 +1,5 @@
-/* The main loop of lokt-guard-sim: see README.md. Exit: 0 no violation, 1 some, 64 usage. */
+/* Runs the main loop of lokt-guard-sim, the simulator of guard; see README.md. It exits with 0 if all checks pass, 1 if
+ * any fails, and 64 after a usage error. */
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>

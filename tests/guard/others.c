@@ -1,5 +1,5 @@
-/* Stubs for the functions that guard's sources call and no other file of the simulator provides: clocks, messages and
- * queries about processes. */
+/* Provides the simulator's remaining stubs for functions that guard calls: clocks, messages and queries about
+ * processes. */
 #include <stdarg.h>
 #include <stdio.h>
 

@@ -1,4 +1,5 @@
-/* Draws the random scenario of a run from its seed: guard's flags, the job, and the faults. Also injects those faults. */
+/* Generates a random scenario for each simulated run from its seed: guard's flags, the job, and the faults. This file
+ * also injects those faults. */
 #include <inttypes.h>
 
 #include "world.h"

@@ -1,10 +1,10 @@
 #!/usr/bin/env -S python3 -B
-"""Plants faults in copies of guard's sources, and checks that the simulator catches each.
+"""Plants bugs in copies of guard's sources, and checks that the simulator catches each.
 
-    plant.py write OUT-DIRECTORY SOURCE   writes the copy; LOKT_PLANT=<fault> wakes a fault in it
-    plant.py check PROGRAM ARGUMENT…      runs the simulator with each fault
+    plant.py write OUT-DIRECTORY SOURCE   writes a copy in which LOKT_PLANT=NAME turns one bug on
+    plant.py check PROGRAM ARGUMENT…      runs the simulator with each bug
 
-Exit: 0 all are planted or caught · 1 one is not.
+It exits with 0 if every bug was planted or caught, and with 1 otherwise.
 """
 
 import os

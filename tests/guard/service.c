@@ -1,4 +1,5 @@
-/* The lock service as lokt(5) and lokt-cluster(7) describe it, in the place of the calls of tools/client/. */
+/* Simulates the lock service as lokt(5) and lokt-cluster(7) describe it. This file replaces the functions of
+ * tools/client/ that guard calls. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,4 +1,5 @@
-/* The system calls of guard's processes: descriptors, channels, waiting and fork(2). See system.h. */
+/* Simulates the system calls that guard makes, such as those for descriptors, sockets, waiting and fork(2). See
+ * system.h. */
 #include "system.h"
 
 #include <assert.h>

@@ -1,4 +1,5 @@
-/* The compiler includes this before each source of guard, whose system calls then go to system.c. */
+/* Redirects guard's system calls to the simulator's versions in system.c. The build includes this header at the top of
+ * each source file of guard. */
 #ifndef TESTS_GUARD_SYSTEM_H
 #define TESTS_GUARD_SYSTEM_H
 
@@ -19,7 +20,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* Each does what the system call of that name does, as far as guard uses it. */
+/* Each sim_NAME() simulates the system call NAME, as far as guard uses it. */
 int sim_close(int fd);
 int sim_epoll_ctl(int fd);
 int sim_epoll_wait(struct epoll_event *event, int timeout_ms);

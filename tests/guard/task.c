@@ -1,4 +1,5 @@
-/* Processes and their threads. A thread is a coroutine, which runs until it waits. No time passes while it runs. */
+/* Simulates processes and their threads. Each thread is a coroutine, called a task, that runs until it waits. No
+ * simulated time passes while a task runs. */
 #include <assert.h>
 #include <sys/wait.h>
 #include <ucontext.h>

@@ -1,5 +1,5 @@
-/* The simulated job: a command, and perhaps a child that may outlast it. This file replaces guard's job.c, child.c and
- * relay.c. */
+/* Simulates the job, which is a command and perhaps a child that may outlast it. This file replaces guard's job.c,
+ * child.c and relay.c. */
 #include <errno.h>
 #include <sys/wait.h>
 

@@ -1,4 +1,5 @@
-/* The world of lokt-guard-sim: a clock, the processes of one guard and of its job, and the lock service. See README.md. */
+/* Declares what lokt-guard-sim simulates: a clock, the processes of one guard and its job, and the lock service. See
+ * README.md. */
 #ifndef TESTS_GUARD_WORLD_H
 #define TESTS_GUARD_WORLD_H
 
@@ -12,14 +13,15 @@
 #define NO_TIME INT64_MAX
 #define TOKEN 7
 
-/* The processes. The number of each is also its pid. CHILD is a process that the command has started. */
+/* The simulated processes. Each value is also that process's pid. CHILD is a process that guard's command has started. */
 enum actor { NOBODY, INIT, GUARD, RENEWER, WARDEN, COURIER, COMMAND, CHILD, PROCESSES };
 
-/* The descriptors, which have the same number in each process. The two ends of a channel differ in their lowest bit. */
+/* The simulated file descriptors, which have the same number in every process. The two ends of a pipe or a socket pair
+ * differ only in their lowest bit. */
 enum fd {
-	FD_PIPE = 4, /* the read end of the renewer's pipe */
-	FD_HOLD,     /* the hold's descriptor, or with a renewer the write end of its pipe */
-	FD_TO_GUARD, /* the renewer's end of its socket to guard */
+	FD_PIPE = 4, /* the read end of a pipe, in the process that renews the lease */
+	FD_HOLD,     /* the hold's descriptor; under a lease, the write end of FD_PIPE */
+	FD_TO_GUARD, /* the socket to guard, in the process that renews the lease */
 	FD_TO_RENEWER,
 	FD_TO_WARDEN,
 	FD_TO_PARENT, /* the warden's end of its socket to guard */
@@ -36,21 +38,24 @@ enum fd {
 
 struct process {
 	bool born, alive, stopped, reaped;
-	bool changed; /* the process has stopped or continued, and waitpid(2) has not said so yet */
-	int status;   /* the exit status, as waitpid(2) gives it */
-	uint32_t fds; /* a bit for each open descriptor */
+	/* The process has stopped or continued, and waitpid(2) has not reported that yet. */
+	bool changed;
+	int status;       /* the exit status, as waitpid(2) gives it */
+	uint32_t fds;     /* a bit for each open descriptor */
 	uint64_t signals; /* a bit for each pending signal */
 };
 
-/* How the lock is held. */
+/* How guard holds its lock: by a hold on a single host or in a cluster, or by the lease of --grace or of
+ * --under-lease. */
 enum holding { BY_HOLD, BY_CLUSTER_HOLD, BY_GRACE, BY_SUBLEASE, HOLDINGS };
 
 enum fault {
 	FAULT_NONE,
-	FAULT_HANG,    /* the daemon answers nothing, and keeps no session */
+	FAULT_HANG,    /* the daemon answers nothing, and does not renew its session */
 	FAULT_CUT,     /* the host is cut off from etcd */
 	FAULT_RESTART, /* the daemon ends, and a new one starts */
-	/* A restarted server loads the cluster's state. Meanwhile it keeps the host's session, and renews holds. */
+	/* The server has restarted, and is loading the cluster's state. While it loads, it keeps its session and renews
+	 * holds. */
 	FAULT_LOAD,
 	FAULT_BREAK,   /* somebody breaks the hold with unlock --force */
 	FAULT_NEW_TTL, /* the user renews the lease of --under-lease with half its TTL */
@@ -69,41 +74,48 @@ struct incident {
 	int64_t at_ms, until_ms;
 };
 
-/* What a process of the job does if it is left alone. */
+/* How a simulated process of the job behaves. */
 struct work {
 	int64_t lasts_ms; /* how long the process runs; 0 if the job has no such process */
 	bool deaf;        /* the process ignores SIGTERM, SIGINT and SIGTSTP */
 };
 
-/* The scenario of one run, which is drawn from the seed before the run starts. */
+/* The scenario of one simulated run. It is generated from the seed before the run starts. */
 struct plan {
 	enum holding holding;
 	int64_t ttl_ms;     /* the TTL of the hold or lease, or 0 for none */
-	int64_t session_ms; /* session_ttl, or 0 on a single host */
+	int64_t session_ms; /* the cluster's session TTL, or 0 on a single host */
 	struct duty duty;   /* the flags that guard is run with */
 	struct work work[PROCESSES];
-	int code;         /* the command's exit code */
-	bool child_fd;    /* the child inherits the descriptor, if the command has it */
-	bool child_forks; /* the child forks during its first SIGKILL, and the new process works on */
-	bool sudo; /* guard may not signal the child; the command waits for it, and relays SIGTERM */
-	bool container; /* the job's container ends with guard */
-	/* The run's only fault is one that lokt-guard(7) says the job survives. */
+	int code; /* the command's exit code */
+	/* The command's child inherits the hold's descriptor, if the command has it. */
+	bool child_fd;
+	bool child_forks; /* the command's child escapes the first SIGKILL by forking */
+	/* The command acts like sudo: guard may not signal its child, but the command passes SIGTERM on and waits for the
+	 * child. */
+	bool sudo;
+	bool container; /* guard runs in a container, which ends when guard exits */
+	/* True if the scenario has only faults that the job must survive, according to lokt-guard(7). */
 	bool gentle;
-	int64_t lag_ms; /* the longest delay of a slow request, and of a slow reply */
-	/* How long each FUSE request waits for a busy server. One call of guard makes several requests. */
+	int64_t lag_ms; /* the longest random delay of a request to the daemon, or of a reply */
+	/* How long each FUSE request waits because the server is busy. One call to the mount may need several
+	 * requests. */
 	int64_t queue_ms;
-	bool old_daemon; /* the daemon supports neither TERM_IOCTL nor the early outcome */
-	struct incident incidents[2]; /* an outage, and another fault */
+	/* The daemon is an old one, which lacks TERM_IOCTL and cannot log an outcome before the release. */
+	bool old_daemon;
+	/* The planned faults: at most one outage, and one other fault. */
+	struct incident incidents[2];
 };
 
 struct world {
 	struct plan plan;
 	bool tells; /* --story: the simulator prints each event of the run */
 	uint64_t dice;
-	int64_t now_ms;     /* CLOCK_BOOTTIME */
-	int64_t granted_ms; /* when guard got the lock, from which --max-time counts; 0 before */
-	uint64_t changes;   /* a counter of state changes; a waiting task wakes when it rises */
-	enum actor self;    /* the process of the task that runs */
+	int64_t now_ms;     /* the simulated time, which guard reads as CLOCK_BOOTTIME */
+	int64_t granted_ms; /* when guard got the lock, or 0 if it has not yet */
+	/* A counter of changes in the simulation; waiting threads wake when it rises. */
+	uint64_t changes;
+	enum actor self; /* the simulated process that is running now */
 	struct process processes[PROCESSES];
 };
 
@@ -117,7 +129,7 @@ int64_t draw(int64_t limit);
 /* Prints one line about an event of the run, if --story is given. */
 void tell(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
-/* Fails the run unless `holds`. */
+/* Fails the simulated run with a formatted message, unless the condition `holds` is true. */
 void demand(bool holds, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 /* Returns the name of a process. */
@@ -125,36 +137,37 @@ const char *name_of(enum actor who);
 
 /* ---- plan.c ---- */
 
-/* Draws world::plan. */
+/* Generates a random scenario for the next run, in world::plan. */
 void plan_draw(void);
 
-/* Returns the planned incident with this fault and victim if it has begun, even if it is over, or else NULL. NOBODY
- * matches any victim. */
+/* Returns the planned incident with this fault and victim, or NULL if none has begun. The incident may already be over.
+ * The victim NOBODY matches any process. */
 const struct incident *incident_find(enum fault fault, enum actor victim);
 
 /* Returns true if a planned fault of this kind has begun and is not over yet. */
 bool fault_lasts(enum fault fault);
 
-/* Begins and ends the faults that are due now. Returns the time of the next such change, or NO_TIME. */
+/* Starts and stops the planned faults whose time has come. Returns when the next one starts or stops, or NO_TIME. */
 int64_t faults_run(void);
 
 /* ---- task.c ---- */
 
-/* Starts a thread in a process. */
+/* Starts a simulated thread in the process `who`, which calls run(data). */
 void task_start(enum actor who, void *(*run)(void *), void *data);
 
-/* task_wait() lets the other tasks run until world::changes rises or `until_ms` has come. task_sleep() lets them run for
- * `ms`, whatever changes. */
+/* Both suspend the calling thread, and let the other simulated threads run. task_wait() returns at `until_ms`, or as soon
+ * as world::changes rises. task_sleep() always returns after `ms`. */
 void task_wait(int64_t until_ms);
 void task_sleep(int64_t ms);
 
 /* Runs the simulated threads until all of them wait. Returns the earliest time at which one wakes, or NO_TIME. */
 int64_t tasks_run(void);
 
-/* Creates a process with these descriptors. */
+/* Creates the simulated process `who`. `fds` has a bit for each descriptor that it has open. */
 void process_begin(enum actor who, uint32_t fds);
 
-/* Ends a process with this status of waitpid(2). Does not return if the calling thread belongs to that process. */
+/* Ends a simulated process, for which waitpid(2) will report `status`. Does not return if the calling thread belongs to
+ * that process. */
 void process_end(enum actor who, int status);
 
 /* Stops or continues a process. */
@@ -171,14 +184,14 @@ bool fd_is_open(enum fd fd);
 /* Starts the simulated `lokt guard`, at the point where it is granted the lock. */
 void guard_start(void);
 
-/* timer_fire() wakes the warden if the watchdog's timer expires now. timer_due_ms() returns when that timer next expires,
- * or NO_TIME. */
+/* timer_fire() wakes the warden if the timer for the hold's deadline expires now. timer_due_ms() returns when that timer
+ * next expires, or NO_TIME. */
 void timer_fire(void);
 int64_t timer_due_ms(void);
 
 /* ---- workers.c ---- */
 
-/* Begins and ends the processes of the job that are due now. Returns the time of the next such change, or NO_TIME. */
+/* Starts and ends the job's processes when their time has come. Returns when the next one ends, or NO_TIME. */
 int64_t workers_run(void);
 
 /* Sends a signal to guard's process group, as a terminal does. */
@@ -196,29 +209,33 @@ struct service {
 	int64_t ttl_ms;
 	int64_t expiry_ms; /* when the hold or lease expires, or NO_TIME without a TTL */
 	int64_t beat_ms;   /* when the host last renewed its etcd session */
-	/* When other hosts may end the lost session to which the hold belongs. NO_TIME while that session is alive. */
+	/* If the hold's session is lost, when the other hosts may take over the lock. NO_TIME while the session is
+	 * alive. */
 	int64_t session_end_ms;
 	bool broken, released, expired;
-	bool orphan;        /* the mount that granted the hold is gone */
-	uint32_t outcome;   /* the outcome that is logged with the release, or OUTCOME_NONE */
-	uint32_t early;     /* the outcome that was logged before the release, or OUTCOME_NONE */
-	unsigned reports;   /* how often the warden has sent an outcome through the descriptor */
+	bool orphan;      /* the mount that granted the hold is gone */
+	uint32_t outcome; /* the outcome that is logged with the release, or OUTCOME_NONE */
+	uint32_t early;   /* the outcome that was logged before the release, or OUTCOME_NONE */
+	/* How often the warden has sent the job's outcome through the hold's descriptor. */
+	unsigned reports;
 	unsigned renewals;  /* how many renewals were requested, confirmed or not */
-	int64_t renewed_ms; /* when guard sent the last renewal that was confirmed to it */
+	int64_t renewed_ms; /* when guard sent its last successful renewal */
 	int64_t heard_ms;   /* when guard got the confirmation of its last renewal */
-	int64_t told_ms;    /* the session's deadline in the last status that guard has read */
-	/* The latest deadline of the session that guard may rely on, because guard has also seen that it still has the
-	 * hold. */
+	/* The deadline of the host's session, as guard last read it from the status. */
+	int64_t told_ms;
+	/* The session's deadline that guard may rely on. A deadline counts only once guard has also confirmed that it
+	 * still has the hold. */
 	int64_t session_ms;
-	int64_t down_ms; /* when a single host last had no daemon */
+	int64_t down_ms; /* the last time at which the daemon was down */
 };
 
 extern struct service service;
 
-/* Grants the lock. */
+/* Resets the simulated service, and grants the lock to guard. */
 void service_grant(void);
 
-/* Applies the expiries, releases and session renewals that are due now. Returns when the next one is due, or NO_TIME. */
+/* Lets the simulated service do what is due now: expire or release the hold, and renew the session. Returns when it must
+ * next run, or NO_TIME. */
 int64_t service_run(void);
 
 /* service_has_lost() returns true if the daemon would say that the hold is lost. lock_is_free() returns true if another
@@ -231,25 +248,30 @@ uint32_t service_events(void);
 
 /* ---- judge.c ---- */
 
-/* Checks and notes the deadlines that have passed. Call it each time the clock advances, before anything else happens. */
+/* Checks that guard has met its deadlines so far. Call it each time the clock advances, before anything else happens. */
 void judge_moment(void);
 
-/* Checks the state that is reached once all processes wait, such as that the job does not work without the lock. */
+/* Checks guard's promises at a moment when all simulated processes wait. For example, the job must not be working without
+ * the lock. */
 void judge_rest(void);
 
-/* Judges the start of the command. */
+/* Checks, as the command starts, that guard still has the lock, with the whole --grace left if it has a lease for
+ * that. */
 void judge_start(void);
 
-/* Checks that guard had a reason to send the job `sig`, a SIGTERM or SIGKILL that guard did not merely forward. */
+/* Checks that guard had a reason to end the job with `sig`, which is SIGTERM or SIGKILL. Forwarded signals are not
+ * checked. */
 void judge_ending(int sig);
 
-/* Judges a request for an early outcome, as it is sent. */
+/* Checks guard's request to log the command's `outcome` before the release: the request must be needed, and the outcome
+ * true. */
 void judge_early(uint32_t outcome);
 
-/* Notes a report of the warden. */
+/* Checks and records a report that the warden sends to guard. */
 void judge_report(const struct report *report);
 
-/* Judges the end of the run. */
+/* Checks, after a simulated run, that all processes have ended, and that guard's exit code and the logged outcome are
+ * right. */
 void judge_end(void);
 
 #endif

@@ -1,32 +1,37 @@
-/* The watchdog's calls to the mount: they confirm and renew the hold, and publish its deadlines. See watchdog.h. */
+/* Confirms and renews the job's hold through calls to the mount, and works out when the hold would count as lost. The
+ * watchdog, a thread of the warden, calls these functions; see watchdog.h. */
 #ifndef TOOLS_CONFIRM_H
 #define TOOLS_CONFIRM_H
 
 #include "watchdog.h"
 
-/* Returns true if the watchdog's own descriptor of the hold works. */
+/* Returns true if this process still has its descriptor of the hold, and the mount behind that descriptor is alive. */
 static inline bool watchdog_has_descriptor(const struct watchdog *watchdog)
 {
 	return !watchdog->known.closed && !watchdog->orphan;
 }
 
-/* Finds out whether the watchdog's mount belongs to a cluster, checks the hold, and sets its first deadline. Returns 0 or
- * an errno. */
+/* Makes the first check of the hold, and works out when the hold would count as lost. Also finds out whether the mount
+ * belongs to a cluster. Returns 0 or an errno. */
 int confirm_begin(struct watchdog *watchdog);
 
-/* Checks that the hold still lasts, renews it if that is due, and publishes its deadline. A single host's daemon reports
- * a loss by itself. So there the function reads the hold's state only if `in_doubt` is set, if the hold is known only by
- * its token, or to learn the TTL before a renewal. Returns 0, ESTALE if the hold has ended, or another errno. */
+/* Checks that the hold still lasts, renews it if that is due, and publishes its deadline. Returns 0, ESTALE if the hold
+ * has ended, or another errno.
+ *
+ * On a single host the daemon announces a loss by itself, so the check is usually skipped. It is made if `in_doubt` is
+ * true, if the descriptor no longer works, or if a renewal is due. */
 int confirm_check(struct watchdog *watchdog, bool in_doubt);
 
 /* Returns the milliseconds until the watchdog must check the hold again, or -1 if no check is due. `err` is the result of
  * the last confirm_check(). */
 int confirm_wait_ms(const struct watchdog *watchdog, int err);
 
-/* Decides how soon the job must be killed, after the daemon has revoked the hold before its deadline. Reads the cause
- * from the log, and sets verdict::last_ms. After a forced unlock that is NEVER, so the job keeps all of its --kill-after.
- * It is 0, which leaves the job no time, if a TTL that the job shortened has expired, or if a lease has ended in another
- * way, as in a restore of etcd. A normal unlock of the lease of --under-lease counts as a forced one. */
+/* Sets the latest time to kill the job, verdict::last_ms, after the daemon has ended the hold before its deadline. The
+ * time depends on the cause in the audit log.
+ *
+ * After a forced unlock, or any unlock under --under-lease, it is NEVER, so the job gets its full --kill-after. It is 0,
+ * which means at once, if the job has shortened its TTL and let it expire. It is also 0 if a lease has ended without an
+ * unlock, as in a restore of etcd. */
 void confirm_weigh(struct watchdog *watchdog);
 
 #endif

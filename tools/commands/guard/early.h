@@ -1,6 +1,6 @@
-/* The early outcome: if a command has ended while its descendants keep the lock, the warden has the command's outcome
- * logged at once, before the release. In a cluster that request waits for a commit. So it runs in its own thread of the
- * warden, where it delays neither a renewal nor the detection of a lost hold. */
+/* Asks the daemon to log a command's outcome before the lock is released. The warden sends this "early outcome" when the
+ * command has ended but its descendants keep the lock. In a cluster the request waits for etcd, so it gets its own
+ * thread, where it cannot delay the renewals and checks of the hold. */
 #ifndef TOOLS_EARLY_H
 #define TOOLS_EARLY_H
 
@@ -10,7 +10,8 @@ struct early {
 	const struct duty *duty;
 	const struct watchdog *watchdog; /* supplies the mount and the lock's name */
 	uint32_t outcome;
-	/* True while the first attempt to send the outcome runs. watchdog::news becomes readable when that attempt ends. */
+	/* True until the first attempt to send the outcome to the daemon has returned. The eventfd watchdog::news then
+	 * becomes readable. */
 	_Atomic bool trying;
 };
 

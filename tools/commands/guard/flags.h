@@ -1,4 +1,4 @@
-/* The command line of `lokt guard`. */
+/* Parses the command line of `lokt guard`. */
 #ifndef TOOLS_GUARD_FLAGS_H
 #define TOOLS_GUARD_FLAGS_H
 
@@ -10,7 +10,7 @@
 #include "client/request.h"
 #include "duty.h"
 
-/* What the user asked for, and the mount that serves it. */
+/* The parsed command line of `lokt guard`, and the mount that it uses. */
 struct guard {
 	const char *where, *owner,
 		*on_lost;   /* the values of --mount, --owner and --on-lost, or NULL */
@@ -20,7 +20,8 @@ struct guard {
 	char label[LABEL_ROOM];
 	struct duty duty;
 	bool quiet, reenter, under_lease, no_fork, exclusive;
-	char *shell[4];   /* the argv that runs the string of -c: $SHELL, "-c", the string, NULL */
+	/* The argv that runs the value of -c in a shell: $SHELL, "-c", the value, NULL. */
+	char *shell[4];
 	uint64_t refused; /* the exit code when the lock is not granted */
 };
 
@@ -28,9 +29,9 @@ struct guard {
  * after --help or a usage error, with the exit code in `*code`. */
 bool guard_parse(struct guard *guard, int argc, char **argv, int *code);
 
-/* Prints a usage error for another command, such as `lokt lock`, that was given arguments meant for guard. The message is
- * `why` and an equivalent line of `lokt guard`. If guard would refuse the arguments too, it is guard's own usage error.
- * `argv` is as for args_parse(). Returns the exit code. */
+/* Prints a usage error when another command, such as `lokt lock`, got arguments that were meant for guard. It prints
+ * `why` and suggests a `lokt guard` command line. If the arguments are wrong for guard too, it prints guard's own usage
+ * error. `argv` is as for args_parse(). Returns the exit code. */
 int guard_advise(const char *why, int argc, char **argv);
 
 #endif

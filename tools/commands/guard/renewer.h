@@ -1,9 +1,9 @@
-/* The renewer is the process that keeps the lease of guard --grace in a cluster, see duty.h. It also renews the lease of
- * --under-lease, see sublease.h.
+/* Runs the renewer, a process that renews the lease under which a job runs. That is the lease of guard --grace in a
+ * cluster, or of --under-lease (see sublease.h).
  *
- * A cluster's hold ends with its host's session, and a lease does not. But nothing ends a lease when its job does. So a pipe
- * stands in for the hold's descriptor. Guard, the warden and the job have the write end, and the renewer has the read end.
- * The renewer then does for the lease what the daemon does for a hold:
+ * Unlike a hold, a lease survives the loss of its host's session, but it does not end with its job. So a pipe takes the
+ * place of the hold's descriptor. Guard, the warden and the job have the write end, and the renewer has the read end. The
+ * renewer reacts as the daemon would for a hold:
  *
  *	when                                     the renewer
  *	the last write end is closed             releases the lease
@@ -23,20 +23,24 @@
 #include "client/label.h"
 #include "watchdog.h"
 
-/* The state of a lease, in memory that the renewer shares with guard and the warden. Once the renewer runs, it writes all
- * members that change, except `sole` and `outcome`. */
+/* The state of a job's lease, in memory that guard and the warden share with the renewer, the process that renews the
+ * lease. Once the renewer runs, the others write only `sole` and `outcome`. */
 struct renewed_lease {
-	/* True for --under-lease, where the user who took the lease may change its TTL at any time. */
+	/* True if the lease's TTL may change at any time. That is so with --under-lease, where the lease is the
+	 * user's. */
 	bool variable;
-	/* True if the lock admits no second holder. Guard sets this before renewer_begin(). */
+	/* True if the lock is neither shared nor a pool, so this lease is its only holder. Guard sets it before
+	 * renewer_begin(). */
 	_Atomic bool sole;
-	_Atomic int64_t ttl_ms; /* the lease's TTL; a change is written after its `sent_ms` */
-	/* From when the lease's TTL counts, on CLOCK_BOOTTIME. It is usually when the last confirmed renewal was sent. */
+	_Atomic int64_t ttl_ms; /* the lease's TTL. To change it, write `sent_ms` first */
+	/* When the lease's current TTL began, on CLOCK_BOOTTIME. That is usually when the last confirmed renewal was
+	 * sent. */
 	_Atomic int64_t sent_ms;
-	/* How the lease was lost. It is valid only once the renewer's end of the pipe is closed. */
+	/* How the lease was lost. Read it only after the renewing process has closed its pipe, which announces the
+	 * loss. */
 	_Atomic enum hold_state state;
-	/* The job's outcome, which the renewer reports when it releases the lease. The warden writes it, or guard if the
-	 * warden has died. See core/base/outcome.h. */
+	/* The job's outcome (core/base/outcome.h), to be reported with the release of the lease. The warden writes it, or
+	 * guard if the warden has died. */
 	_Atomic uint32_t outcome;
 };
 
@@ -45,20 +49,22 @@ struct renewer {
 	char name[NAME_MAX + 1]; /* the first of the lease's lock names */
 	char label[LABEL_ROOM];
 	int64_t ttl_ms;
-	/* True if this guard did not take the lease. The renewer then renews the lease and never releases it. */
+	/* True if the lease existed before this guard, which then renews it but never releases it. */
 	bool borrowed;
 	uint64_t token; /* with --under-lease, the token of that lease (see sublease.h); else 0 */
-	/* With --under-lease: when guard itself sent the first renewal, on CLOCK_BOOTTIME. */
+	/* With --under-lease: when guard sent its first renewal of the lease, on CLOCK_BOOTTIME. */
 	int64_t sent_ms;
 
-	/* renewer_start() sets this member and those below it. */
-	struct renewed_lease *lease; /* the memory shared with the renewer, or NULL without one */
+	/* renewer_start() sets the members from here on. */
+	/* The memory shared with the renewing process, or NULL if none runs. */
+	struct renewed_lease *lease;
 	pid_t pid;
 	int channel;
-	char link[32]; /* the name of the renewer's pipe in /proc/PID/fd, such as "pipe:[123]" */
+	/* How /proc/PID/fd shows the pipe to the renewing process, such as "pipe:[123]". */
+	char link[32];
 };
 
-/* Returns the deadlines of the lease. */
+/* Returns when the lease must next be renewed, when it counts as lost, and when the job must be killed. */
 static inline struct deadlines lease_deadlines(const struct renewed_lease *lease)
 {
 	const int64_t ttl_ms = lease->ttl_ms;
@@ -66,26 +72,25 @@ static inline struct deadlines lease_deadlines(const struct renewed_lease *lease
 	return (lease->variable ? ttl_deadlines : grace_deadlines)(lease->sent_ms, ttl_ms);
 }
 
-/* Sleeps briefly before a retry, and returns true if the caller should try again. `start_ms` is when the first attempt
- * began. Returns false if a blocked SIGTERM is pending, as from a service manager, and TIMED_CALL_MS has passed since
- * then. */
+/* Sleeps briefly before a retry. Returns false if the caller should give up instead: a blocked SIGTERM is pending, and
+ * TIMED_CALL_MS has passed since the first attempt at `start_ms`. */
 bool retry_nap(int64_t start_ms);
 
-/* Forks the renewer. Call it before the lease is requested. Sets `*fd` to the write end of the pipe that stands in for
- * the hold's descriptor. Returns 0 or an errno. */
+/* Forks the process that will renew the lease. Call it before the lease is requested. Sets `*fd` to the write end of a
+ * pipe, which takes the place of a hold's descriptor. Returns 0 or an errno. */
 int renewer_start(struct renewer *renewer, int *fd);
 
-/* Tells the renewer that the lease is granted, and waits until the lease is known to have nearly all its TTL left.
- * Returns 0, ESTALE if the lease has ended, EIO if no renewal was confirmed within one TTL, or ESRCH if the renewer has
+/* Tells the renewing process that the lease is granted, and waits until it confirms that over 90% of the TTL is left.
+ * Returns 0, ESTALE if the lease has ended, EIO if no renewal was confirmed within one TTL, or ESRCH if that process has
  * died. */
 int renewer_begin(const struct renewer *renewer);
 
-/* Ends the renewer without a release. Call it only if the request for the lease has certainly not been granted. */
+/* Makes the renewing process exit without releasing the lease. Call it only if the lease was certainly not granted. */
 void renewer_dismiss(const struct renewer *renewer);
 
-/* Waits until the renewer has released the lease, or has found that another process still has the pipe's write end. The
- * caller must have closed its own write end. Returns false if that takes longer than TIMED_CALL_MS; the renewer then
- * keeps trying. */
+/* Waits until the renewing process has released the lease, or has found that another process still uses it. The caller
+ * must first close its end of the pipe from renewer_start(). Returns false if it gives up after TIMED_CALL_MS; the
+ * renewing process then keeps trying. */
 bool renewer_await(const struct renewer *renewer);
 
 #endif

@@ -1,4 +1,4 @@
-/* The warden's reports, as text for the user. */
+/* Turns the warden's reports into messages for the user. */
 #ifndef TOOLS_REPORT_H
 #define TOOLS_REPORT_H
 

@@ -12,23 +12,25 @@ struct args;
 struct guard;
 
 struct rewrite {
-	char **argv; /* the new arguments, for args_parse() */
+	char **argv; /* the corrected arguments, for args_parse() */
 	int argc;
-	/* The message for the first mistake in the old arguments, not counting an invalid lock name. NULL if there is
-	 * none. */
+	/* The error message for the first mistake in the user's arguments, or NULL. An invalid lock name does not count
+	 * here. */
 	const char *why;
-	/* The old argument, such as a path, that was replaced with a lock name. NULL if none was. */
+	/* What the user gave in place of a valid lock name, such as a path. NULL if the name needed no correction. */
 	const char *operand;
-	enum target_kind kind; /* what `operand` is: a text, a path in locks/, a file, and so on */
+	/* The kind of the invalid lock name in `operand`: free text, a path in locks/, or another file. */
+	enum target_kind kind;
 	struct target target;
-	char file[NAME_MAX + 3];    /* storage for "./WORD", if the operand WORD names a file */
+	/* Storage for "./NAME", if the user's lock name turns out to be a file. */
+	char file[NAME_MAX + 3];
 	char fraction[32];          /* storage for a timeout such as .5, rewritten as 0.5 */
-	char line[2 * WORD_QUOTED]; /* the new arguments, quoted for a shell */
+	char line[2 * WORD_QUOTED]; /* the corrected arguments as one line, quoted for a shell */
 };
 
-/* Fills in `rewrite` with a corrected form of the arguments `argv`. `args` describes guard's flags. `why` is NULL, or the
- * message with which another command refuses these arguments. Returns false if there is no correction to suggest. After
- * true, the caller must call rewrite_free(). */
+/* Corrects the arguments `argv` into a valid command line of guard, and stores that in `rewrite`. `args` describes
+ * guard's flags. If the arguments were given to another command, `why` is that command's error message, and otherwise
+ * NULL. Returns false if there is no correction to suggest. After true, the caller must call rewrite_free(). */
 bool rewrite_make(
 	struct rewrite *rewrite, const struct args *args, int argc, char **argv, const char *why);
 

@@ -1,9 +1,8 @@
 /* lokt guard --under-lease: runs the command under a lease that the same user has already taken with the same owner label.
  *
- * A renewer keeps the lease, on a single host too, and never releases it. It renews only by the lease's own last TTL.
- * That cannot shorten the lease, whoever else renews it at the same time. The user may change the lease's TTL, and the
- * renewer then follows the new TTL. The user may also unlock and lock again, so the renewer identifies the lease by its
- * token. */
+ * A separate process renews the lease, even on a single host, and never releases it (see renewer.h). Each renewal uses
+ * the TTL that the lease has at that moment. So it never shortens the lease, even if the user changes the TTL. The lease
+ * is identified by its token, since the user may unlock and lock again. */
 #ifndef TOOLS_SUBLEASE_H
 #define TOOLS_SUBLEASE_H
 
@@ -11,16 +10,17 @@
 
 #define SUBLEASE_LOOK_MS 100 /* the longest time between two checks of the lease */
 
-/* Finds the lease for --under-lease, renews it and starts the renewer. On success it sets duty::reentered, and writes the
- * lease's slot numbers to `slots`. Returns 0, also if there is no such lease, an errno of renewer_start(), or -1 after a
- * message. */
+/* Finds the lease for --under-lease, renews it once, and starts the process that keeps renewing it. It then sets
+ * duty::reentered, and writes the lease's slot numbers to `slots`. Returns 0 on success or if there is no such lease. On
+ * failure it returns an errno, or -1 after a message. */
 int sublease_take(struct duty *duty, char slots[SLOTS_TEXT]);
 
-/* Reads the lease from the lock's status. If its TTL has changed, stores the new TTL in `lease`. Returns 0, ESTALE if the
- * lease has certainly ended, or another errno. */
+/* Checks in the lock's status that the lease still exists, and stores its TTL in `lease` if that has changed. Returns 0,
+ * ESTALE if the lease has certainly ended, or another errno. */
 int sublease_look(const struct renewer *renewer, struct renewed_lease *lease);
 
-/* Renews the lease by its last TTL. Returns 0 or an errno. Only sublease_look() tells whether the lease has ended. */
+/* Renews the lease without changing its TTL. Returns 0 or an errno. An error does not prove that the lease has ended; use
+ * sublease_look() for that. */
 int sublease_renew(const struct renewer *renewer);
 
 #endif

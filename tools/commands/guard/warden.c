@@ -1,4 +1,4 @@
-/* The warden's decisions. See warden.h. */
+/* Decides what the warden does about each event, such as a signal or a lost hold. See warden.h. */
 #include "warden.h"
 
 #include <assert.h>

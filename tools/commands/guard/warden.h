@@ -1,6 +1,6 @@
-/* The warden is the child of `lokt guard` and the parent of the command, see duty.h. It stays for as long as the job needs
- * the lock. The job is the command and its descendants. The warden has its own descriptor of the hold, and what it does with
- * that descriptor depends on how the command ends:
+/* Runs the warden, which is the child of `lokt guard` and the parent of the command (see duty.h). The warden stays for as
+ * long as the job needs the lock. The job is the command and its descendants. The warden has its own descriptor of the
+ * hold, and when it closes that descriptor depends on how the command ends:
  *
  * - The command exits by itself. The warden closes its descriptor, and watches the hold while descendants have theirs.
  *   It closes the descriptor later in two cases:
@@ -23,87 +23,98 @@
 #include "duty.h"
 #include "relay.h"
 
-/* The states of the warden's five state machines, which the prefixes name: the command, the job, the hold, the early
- * outcome (see early.h) and the guard process. phase_set() in warden.c lists the allowed transitions. */
+/* The states of the warden's five state machines. A state's prefix names its machine: the command, the job, the hold, the
+ * early logging of the outcome (see early.h), or the guard process. phase_set() in warden.c lists the allowed
+ * transitions. */
 enum phase {
 	COMMAND_RUNS,
 	COMMAND_STOPPED,
-	/* SIGINT has killed the command. The warden does not know yet whether the whole process group got that signal. */
+	/* SIGINT has killed the command. The warden does not know yet whether the signal went to the whole process group,
+	 * as with Ctrl-C. */
 	COMMAND_IN_DOUBT,
 	COMMAND_ENDED,
 	JOB_LIVES,  /* the warden has not sent SIGKILL to the job */
 	JOB_KILLED, /* the warden repeats SIGKILL until the job has ended */
-	JOB_ASKED,  /* the last round of SIGKILL sent SIGTERM instead to a parent such as sudo */
-	JOB_IMMUNE, /* the last round of SIGKILL could not signal some processes of the job */
+	/* A process could not be killed, so its parent, such as sudo, got SIGTERM to pass on. */
+	JOB_ASKED,
+	JOB_IMMUNE, /* the last attempt to kill the job could not signal some of its processes */
 	HOLD_KEPT,
 	HOLD_TROUBLED, /* a check of the hold has failed, and the warden has sent REPORT_TROUBLE */
 	HOLD_LOST,
 	EARLY_UNSENT,
-	EARLY_AWAITED, /* the early outcome is being sent, and guard must not return yet */
-	/* Guard need not wait for the early outcome. It is logged, is being retried, or is not to be sent. */
+	/* Guard must not exit yet, since the warden is asking the daemon to log the command's outcome before the
+	 * release. */
+	EARLY_AWAITED,
+	/* Guard need not wait any longer for the command's outcome to be logged before the release. That is done, is
+	 * being retried in the background, or is not needed. */
 	EARLY_OVER,
-	GUARD_WAITS,  /* guard waits for REPORT_ENDED */
-	GUARD_KNOWS,  /* guard was sent REPORT_ENDED, and may still forward its last signals */
+	GUARD_WAITS,  /* guard waits for the warden to report that the command has ended */
+	GUARD_KNOWS,  /* guard was told that the command has ended, and may still forward signals */
 	GUARD_LEAVES, /* guard exits as soon as the warden closes the socket between them */
 	GUARD_GONE,
 };
 
-/* The state on which warden_step() decides. Its times are milliseconds of CLOCK_BOOTTIME, or NEVER if nothing is due. */
+/* The warden's state, which warden_step() reads and updates. Times are milliseconds of CLOCK_BOOTTIME, or NEVER if
+ * nothing is due. */
 struct warden {
 	const struct duty *duty;
 	enum phase command, job, hold, early, guard;
 	int64_t now_ms;         /* the time of the last event that warden_step() got */
-	struct verdict verdict; /* what the watchdog knew of the hold at the last event */
+	struct verdict verdict; /* the hold's state and deadlines, as of the last event */
 	/* Once the command has ended: its exit code (128+n after signal n), and the signal that killed it or 0. */
 	int code, signal;
-	unsigned immune;  /* how many processes the last round of SIGKILL could not signal */
+	unsigned immune;  /* how many processes the last attempt to kill the job could not signal */
 	bool cut_short;   /* the job did not end by itself: a signal or --max-time interrupted it */
 	bool overtime;    /* --max-time has passed */
 	bool interrupted; /* the last SIGINT reached the command's process group, as Ctrl-C does */
 	bool last;        /* guard's exit will end the container, and with it the job */
-	/* The outcome that the warden has handed to the watchdog. OUTCOME_NONE if there is none yet, or if it must be
-	 * reported again. */
+	/* The job's outcome, once the warden has queued it for the daemon. OUTCOME_NONE before that, or if a corrected
+	 * outcome must be sent. */
 	uint32_t outcome;
 	int64_t kill_ms; /* when to send the job its next SIGKILL */
-	/* When to send SIGSTOP to a job whose command has not stopped for SIGTSTP. */
+	/* When to send SIGSTOP to the job, if SIGTSTP has not stopped its command by then. */
 	int64_t stop_ms;
-	/* When to search the job again for a process that needs the warden to keep its descriptor of the hold. */
+	/* When to check again whether a process of the job still needs the warden to keep the lock. */
 	int64_t search_ms;
-	/* The delay before the search at `search_ms`. It doubles with each search, up to a limit, and is 0 before the
-	 * first. */
+	/* The current interval between the warden's searches for processes that still need the lock. It is 0 before the
+	 * first search, and then doubles up to a limit. */
 	int64_t interval_ms;
-	/* When guard may exit although processes of the job still run. If guard's exit ends the container, the warden
-	 * first kills them at this time. */
+	/* When guard stops waiting for the job's remaining processes, and may exit. If that exit would end the container,
+	 * the warden kills them first. */
 	int64_t leave_ms;
-	/* In EARLY_UNSENT, the latest time to send the early outcome. In EARLY_AWAITED, when to stop waiting for the
-	 * daemon's answer. */
+	/* A deadline for logging the command's outcome before the release. In the state EARLY_UNSENT the request must be
+	 * sent by then. In EARLY_AWAITED the warden stops waiting for the answer then. */
 	int64_t early_ms;
-	/* Until when the warden overlooks a passed deadline of the hold, so that the watchdog can confirm the hold after
-	 * a pause. */
+	/* Until when the warden ignores that the hold's deadline has passed. After the warden was paused, this leaves
+	 * time to check whether the hold still lasts. */
 	int64_t catch_up_ms;
 };
 
 struct warden_event {
 	enum {
-		/* Guard or the warden has received a signal, or SIGINT has killed the command. Uses `signal` and `fatal`. */
+		/* Guard or the warden has received a signal, or SIGINT has killed the command. The members `signal` and
+		 * `fatal` describe the signal. */
 		ON_SIGNAL,
-		/* The relay has found out which processes of the job got a signal directly. Uses `signal` and `fatal`. */
+		/* The warden now knows which processes of the job also received a signal, so it can forward the signal to
+		 * the others. The members `signal` and `fatal` describe the signal. */
 		ON_REACH,
-		/* The command has stopped, continued or ended. `status` is from waitpid(2). */
+		/* The command has stopped, continued or ended. The member `status` is from waitpid(2). */
 		ON_COMMAND,
-		/* Guard is about to exit. `last` is true if that ends the container. */
+		/* Guard is about to exit. The member `last` is true if that exit ends guard's container. */
 		ON_LEAVING,
 		/* Guard has closed its socket to the warden: it has exited or was killed. */
 		ON_HANGUP,
-		/* Sent once in each turn of the warden's loop, to act on deadlines. `childless` is true if the warden has
-		 * no child left. */
+		/* Time may have passed, so the warden checks its deadlines. Each turn of its loop has this event. The
+		 * member `childless` is true if the warden has no child left. */
 		ON_TIME,
-		/* Follows each ON_TIME once the command has ended, and describes the rest of the job. Uses `childless`,
-		 * `ended`, `releasing`, `running` and `trying`. */
+		/* Describes the processes that the command has left behind, in the members `childless`, `ended`,
+		 * `releasing`, `running` and `trying`. Once the command has ended, this event follows each ON_TIME. */
 		ON_LEFTOVERS,
-		/* The result of DO_KILL. `survivors` are the processes that SIGKILL could not reach. */
+		/* The warden has tried to kill the job (DO_KILL). The member `survivors` has the processes that it could
+		 * not signal. */
 		ON_KILLED,
-		/* The result of DO_SEARCH. `found` is true if a process needs the warden to keep its descriptor. */
+		/* The warden has searched the job (DO_SEARCH). The member `found` is true if a process still needs the
+		 * warden to keep the lock. */
 		ON_SEARCHED,
 	} kind;
 	struct delivery signal;
@@ -111,50 +122,53 @@ struct warden_event {
 	bool fatal;
 	int status;
 	bool last, found, childless;
-	/* `ended` is the result of job_has_ended(). `releasing` is true if job_kill() has spared the renewer of a nested
-	 * guard, so that it can release its lease. */
+	/* `ended` is true if the warden's remaining children are all outside the job, see job_has_ended(). `releasing` is
+	 * true if the job was killed, and a nested guard --grace was left to release its lease. */
 	bool ended, releasing;
-	bool trying;      /* the first attempt to send the early outcome has not returned yet */
-	unsigned running; /* in JOB_IMMUNE, how many processes of the job still run; else 0 */
+	/* The first request to log the outcome before the release has not returned yet. */
+	bool trying;
+	/* How many processes of the job still run, if SIGKILL could not reach some (JOB_IMMUNE); else 0. */
+	unsigned running;
 	struct survivors survivors;
 };
 
 struct warden_effect {
 	enum {
-		/* Sends `sig` to each process of the job, except those that have had it according to `reach`. */
+		/* Sends `sig` to the processes of the job. It skips those that have received it already, which `reach`
+		 * names. */
 		DO_SIGNAL,
-		/* Sends `sig` to the command alone, unless the command has had it according to `reach`. */
+		/* Sends `sig` to the command alone, unless `reach` says that the command has received it already. */
 		DO_FORWARD,
 		/* Sends SIGTERM to the job, with job_ask_to_end(). */
 		DO_TERMINATE,
-		/* Kills the job with job_kill(), and passes `ask` to that call. With `pause`, all other processes of the
-		 * container are stopped during the call. */
+		/* Kills the job with job_kill(), which explains the member `ask`. If the member `pause` is true, all
+		 * other processes of the container are stopped meanwhile. */
 		DO_KILL,
-		/* Takes the processes that lack the hold's descriptor out of the job, so that they are not killed. See
-		 * job_spare(). */
+		/* Excludes from the job the processes that do not have the hold's descriptor, so that they are not
+		 * killed. See job_spare(). */
 		DO_SPARE,
-		/* Searches the job for a nested guard --reenter. With `lock`, also for any process that has the hold's
-		 * descriptor. */
+		/* Searches the job for a process that still needs the lock. A nested guard --reenter always counts. If
+		 * the member `lock` is true, so does any process with the hold's descriptor. */
 		DO_SEARCH,
-		/* Sends `report` to guard, or logs it if guard is gone. Adds the processes that this step's SIGTERM or
-		 * SIGKILL could not reach. */
+		/* Sends `report` to guard, or logs it if guard is gone. The report includes any processes that a
+		 * preceding DO_TERMINATE or DO_KILL could not signal. */
 		DO_TELL,
-		/* Sends `report` as DO_TELL does, but only if this step's SIGTERM or SIGKILL could not reach some
-		 * process. */
+		/* Sends `report` to guard like DO_TELL, but only if a preceding DO_TERMINATE or DO_KILL could not signal
+		 * some process. */
 		DO_WARN,
-		/* Has the watchdog check the hold now. */
+		/* Wakes the watchdog thread, so that it checks the hold now. */
 		DO_CHECK,
-		/* Has the watchdog report `outcome` as the outcome of the hold. */
+		/* Asks the watchdog thread to send the job's `outcome` to the daemon. */
 		DO_OUTCOME,
-		/* Has `outcome` logged now, before the hold ends, with early_start(). */
+		/* Asks the daemon to log the command's `outcome` now, before the lock is released. See early.h. */
 		DO_EARLY,
-		/* Has the watchdog close the warden's descriptor of the hold. */
+		/* Asks the watchdog thread to close the warden's descriptor of the hold. */
 		DO_LET_GO,
 		/* Sends SIGCONT to guard, which may be stopped. */
 		DO_REVIVE,
 		/* Closes the socket to guard, and the descriptors that the warden inherited from guard's caller. */
 		DO_DETACH,
-		/* Ends the warden once the outcome is reported. No effect follows this one. */
+		/* Ends the warden, once the job's outcome is sent to the daemon. This is always the last effect. */
 		DO_EXIT,
 	} kind;
 	int sig;
@@ -173,12 +187,12 @@ struct warden_effects {
 struct warden warden_make(const struct duty *duty);
 
 /* Updates `warden` for an event that happened at `now_ms`, and appends the actions to take to `fx`. The caller carries
- * out all of them, and then passes their results back as the events ON_KILLED and ON_SEARCHED. */
+ * them all out, and then reports the result of a DO_KILL or DO_SEARCH as a new event. */
 void warden_step(struct warden *warden, const struct warden_event *event, int64_t now_ms,
 	const struct verdict *verdict, struct warden_effects *fx);
 
-/* warden_deadline() returns the time at which the warden's loop must next wake up, or NEVER. warden_watches() returns
- * true if the loop must also wake up at the hold's deadline, verdict::deadline_ms. */
+/* warden_deadline() returns when the warden's loop must next wake up, or NEVER. That time ignores the hold's own
+ * deadline. warden_watches() returns true if the loop must wake up at the hold's deadline too. */
 int64_t warden_deadline(const struct warden *warden);
 bool warden_watches(const struct warden *warden);
 

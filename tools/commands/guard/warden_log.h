@@ -1,5 +1,5 @@
-/* The warden's messages once guard is gone. They go to standard error and to the system log. Either may hang, as a file on NFS
- * does when its host is cut off. So other threads write them, and the warden still ends the job in time. */
+/* Writes the warden's messages to standard error and the system log, once guard is gone. Such a write can hang, for
+ * example on NFS. So separate threads do the writing, and the warden can still end the job in time. */
 #ifndef TOOLS_WARDEN_LOG_H
 #define TOOLS_WARDEN_LOG_H
 
@@ -7,7 +7,7 @@
  * if no thread can start. */
 void warden_log(const char *text);
 
-/* Waits until all messages are written, for up to TIMED_CALL_MS. */
+/* Waits until the warden's queued messages are written, but for no longer than TIMED_CALL_MS. */
 void warden_log_flush(void);
 
 #endif

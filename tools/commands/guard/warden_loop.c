@@ -1,5 +1,5 @@
-/* The warden's process. It turns what happens into events for warden_step(), and the effects into system calls. Its main
- * thread never calls the mount and prints nothing while the job runs, so nothing can make it miss a deadline. */
+/* Runs the warden's main loop, which feeds events to warden_step() and carries out the actions that it returns. While the
+ * job runs, this loop never calls the mount and never prints, since either could block past a deadline. */
 #include <errno.h>
 #include <poll.h>
 #include <string.h>

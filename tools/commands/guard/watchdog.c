@@ -1,6 +1,8 @@
-/* See watchdog.h. An open file stays in an epoll set until its last descriptor is closed, in whatever process (epoll(7)).
- * So the watchdog's epoll set still reports the loss of a hold after the warden has closed its own descriptor. The file
- * leaves the set when the hold is released, which is how the watchdog notices the release. */
+/* Runs the warden's thread that checks and renews the hold. See watchdog.h.
+ *
+ * The thread keeps the hold's file in an epoll set, where a file stays until the last process has closed it. So epoll
+ * still reports a loss after the warden has closed its own descriptor. When the file leaves the set, the hold was
+ * released. */
 #include "watchdog.h"
 
 #include <errno.h>

@@ -1,9 +1,9 @@
-/* The witness is a helper process that shows whether a signal to guard or the warden also reached the command.
- * siginfo_t does not list a signal's other recipients. So the witness imitates the command and reports its own signals.
- * Guard is the lokt guard process. The warden is guard's child, and the parent of the command and the witness.
+/* Runs the witness, a helper process that shows whether a signal to guard or the warden also reached the command. The
+ * kernel does not say who else got a signal. So the witness imitates the command, and reports the signals that it gets.
  *
- * A sender may select processes by group, parent, tree, cgroup, name, command line or program. So the witness has the
- * command's group, parent and arguments, and "lokt" is not in its name, command line or program. */
+ * A sender may select processes by process group, parent, tree, cgroup, name, command line or program. So the witness has
+ * the same process group, parent (the warden) and arguments as the command, and "lokt" is not in its name, command line
+ * or program. */
 #ifndef TOOLS_WITNESS_H
 #define TOOLS_WITNESS_H
 

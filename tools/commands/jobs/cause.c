@@ -1,4 +1,5 @@
-/* See cause.h. Each function for a cause returns its text, or "" if it does not apply. */
+/* Finds out why a job is overdue. Each possible cause has a function here, which describes the cause, or returns "" if it
+ * does not apply. See cause.h. */
 #include "cause.h"
 
 #include <sys/param.h>

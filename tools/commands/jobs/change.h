@@ -1,4 +1,5 @@
-/* lokt jobs --ack and --forget: the flags that change records. */
+/* Implements lokt jobs --ack, which acknowledges a job's trouble, and --forget, which ends its watch and forgets its
+ * runs. */
 #ifndef TOOLS_JOBS_CHANGE_H
 #define TOOLS_JOBS_CHANGE_H
 
@@ -10,7 +11,8 @@ struct job_change {
 	int64_t uid; /* the user that --user names, or RECORDS_ANY_USER */
 };
 
-/* Changes the records of `count` valid names, and says whose they were. `where` is --mount. Returns the exit code. */
+/* Acknowledges or forgets the jobs in `names`, and prints the result for each user's job. The names must be valid.
+ * `where` is the value of --mount. Returns the exit code. */
 int jobs_change(const struct job_change *change, const char *where, char *const names[], int count);
 
 #endif

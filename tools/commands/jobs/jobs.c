@@ -1,4 +1,5 @@
-/* lokt jobs: shows whether the jobs are healthy. This file has the command line, the choice of rows, and the exit code. */
+/* lokt jobs: shows whether the jobs are healthy. This file parses the command line, selects the rows to show, and decides
+ * the exit code. */
 #include "base/commands.h"
 
 #include <errno.h>

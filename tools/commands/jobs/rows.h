@@ -1,7 +1,8 @@
-/* The rows of the board of `lokt jobs`, made from jobs.json and status.json. Start reading the command here.
+/* Builds the rows of the board of `lokt jobs` from jobs.json and status.json, and decides how healthy each job is. To
+ * understand the command, start here.
  *
- * This module decides which rows there are, and how healthy each job is. words.h makes their texts, from clauses.h and
- * cause.h. Neither this module nor words.h uses the mount. jobs.c prints the rows through print.h. */
+ * words.h turns a row into text, with help from clauses.h and cause.h, and print.h prints it. Neither this module nor
+ * words.h accesses the mount. */
 #ifndef TOOLS_JOBS_ROWS_H
 #define TOOLS_JOBS_ROWS_H
 
@@ -15,60 +16,67 @@
 #include "client/view.h"
 
 enum health {
-	HEALTH_OVERDUE, /* watched, and too long without a success; its last run may have failed too */
+	/* The job is watched, and has not succeeded for too long; it may have failed too. */
+	HEALTH_OVERDUE,
 	HEALTH_FAILED,  /* a run has failed since the last success */
-	HEALTH_EXCUSED, /* the job is overdue, but a freeze excuses that */
+	HEALTH_EXCUSED, /* the job is overdue, but a freeze has kept it from running */
 	HEALTH_OK,      /* the last run succeeded */
-	/* The last run ended without an exit code. For a watched job, any such run of `lokt guard` since the last success
-	 * counts. */
+	/* The job's last run ended without an exit code. A watched job also has this state if an earlier run of `lokt
+	 * guard` ended that way since the last success. */
 	HEALTH_UNTOLD,
-	HEALTH_NEW,  /* watched, and no run has ended yet */
-	HEALTH_NONE, /* the name has no record */
+	HEALTH_NEW,  /* the job is watched, and none of its runs has ended yet */
+	HEALTH_NONE, /* jobs.json has no record of this lock name */
 };
 
-/* A row of the board of `lokt jobs`. Each watch has a row, and so has each name without a watch. The row's pointers lead
- * into jobs.json and the status. */
+/* A row of the board of `lokt jobs`. A lock name has one row for each watch on it, or a single row if it has no watch.
+ * The pointers refer to the parsed jobs.json and status.json. */
 struct job_row {
 	const char *name;
-	/* The job's record in jobs.json: the record with the watch, or else that of the user who ran last. NULL: none. */
+	/* The job's record in jobs.json, or NULL. If the name is not watched and several users have run it, this is the
+	 * record of the user who ran it last. */
 	const cJSON *record;
 	const cJSON *declared; /* the declaration that governs the name; NULL: none */
-	const cJSON *watch;    /* the record's object "watch"; NULL: the job is not watched */
-	const cJSON *last;     /* the job's last run, from its record; NULL: none */
-	/* The status of the job's lock. If the name is not in use, only lock_view::freeze is set. */
+	/* The object "watch" in the job's record; NULL if the job is not watched. */
+	const cJSON *watch;
+	const cJSON *last; /* the job's last run, from its record; NULL: none */
+	/* The status of the job's lock. If the lock is not in use, only its member `freeze` is filled in. */
 	struct lock_view lock;
-	const cJSON *acked; /* the acknowledgement in force; NULL: none */
+	/* Who acknowledged the job's trouble with --ack, and when; NULL if nobody has. */
+	const cJSON *acked;
 	/* A letter for each recent run, oldest first: s succeeded, f failed, u had no exit code. */
 	const char *runs;
-	int64_t success_ms; /* when the last success ended, since 1970; 0: never */
-	int64_t ended_ms;   /* when the last run ended, since 1970; 0: never */
-	int64_t now_ms;     /* the current time by the mount's clock, since 1970 */
+	/* When the last successful run ended, in ms since 1970; 0 if none has. */
+	int64_t success_ms;
+	int64_t ended_ms; /* when the last run ended, in ms since 1970; 0 if none has */
+	int64_t now_ms;   /* the current time by the mount's clock, in ms since 1970 */
 	enum health health;
 	bool trouble;
-	bool ambiguous; /* other users have records of this name too */
+	bool ambiguous; /* other users also have jobs with this name */
 };
 
 struct job_rows {
-	/* The rows. Jobs in trouble come first, then other failed and acknowledged jobs, then the rest. Each part is sorted
-	 * by name, but among the jobs in trouble the overdue ones go first. */
+	/* The rows, in this order: overdue jobs in trouble, other jobs in trouble, other failed or acknowledged jobs, and
+	 * the rest. Each part is sorted by name. */
 	struct job_row *all;
 	size_t count;
 	struct policy policy;
-	cJSON *freezes; /* an array of the board's freezes on a prefix or @all, or NULL; owned */
+	/* The freezes on a prefix or on @all, which the board lists apart from its rows. A JSON array, or NULL; owned. */
+	cJSON *freezes;
 };
 
-/* Makes the rows of all names. `records` is jobs.json, and `status` is that of the mount or of one name. Both must
- * outlive the rows. Returns false without memory. Call job_rows_finish() in either case. */
+/* Builds the board's rows from `records`, the parsed jobs.json, and `status`, the status of the mount or of one lock.
+ * Both must outlive the rows. Returns false if memory runs out. Call job_rows_finish() in either case. */
 bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *status);
 
-/* Keeps the rows that are `wanted`, sorts them, and gives them their declaration, freeze and time. Call it once, before the
- * rows are shown. */
+/* Drops the rows for which wanted() returns false, and sorts the rest. It also fills in each row's declaration, freeze
+ * and current time. Call it once, before the rows are shown. */
 void job_rows_select(struct job_rows *rows,
 	bool (*wanted)(const struct job_row *row, const void *context), const void *context);
 
 void job_rows_finish(struct job_rows *rows);
 
-/* Returns true if the name is watched, in use, frozen or declared by itself, or ran in the last day. */
+/* Returns true if the board shows this row without --all. It does if the job is watched, is in use or ran in the last
+ * day, or if a freeze or a declaration names exactly this lock. */
 bool job_row_is_current(const struct job_row *row);
 
 /* Returns true if the row's last run ended at or after this time, in ms since 1970. */

@@ -1,4 +1,5 @@
-/* Reads the files of the board. Another process does that, since a check for trouble must not hang with its mount. */
+/* Reads the mount's status.json and jobs.json for `lokt jobs`. A child process does the reading, so that the command can
+ * time out if the mount hangs. */
 #ifndef TOOLS_JOBS_SAMPLE_H
 #define TOOLS_JOBS_SAMPLE_H
 
@@ -11,16 +12,18 @@
 
 struct sample {
 	cJSON *status, *records; /* status.json and jobs.json; owned */
-	char point[PATH_MAX];    /* where the mount is */
-	/* The files are up to date. If false, this host is cut off from its cluster and shows its last state. */
+	char point[PATH_MAX];    /* the mount point */
+	/* True if the status and the records are up to date. False if this host is cut off from its cluster, and shows
+	 * the last state that it knew. */
 	bool current;
-	bool refuses;           /* the mount is current, but grants no lock */
-	char said[SAMPLE_SAID]; /* the messages of sample_take(), as one line */
+	bool refuses; /* the mount grants no locks, because it cannot write its log */
+	/* The error messages that sample_take() has printed, joined into one line. */
+	char said[SAMPLE_SAID];
 };
 
-/* Finds the mount (`where`: --mount) and reads it. Returns false, after a message, if the mount is down, stuck, loading or
- * too old. It also prints a message, but returns true, if `current` is false or `refuses` is true. Call sample_finish() in
- * either case. */
+/* Finds the mount, and reads its status and job records. `where` is the value of --mount. Returns false, after a message,
+ * if the mount is down, stuck, loading or too old. If the mount is only cut off from its cluster or grants no locks, it
+ * prints a message and returns true. Call sample_finish() in either case. */
 bool sample_take(struct sample *sample, const char *where);
 
 void sample_finish(struct sample *sample);

@@ -1,4 +1,4 @@
-/* The parts of an export that its reader and its writer share. See archive.h. */
+/* Builds, sorts and searches the contents of an export in memory, and computes its checksum. See archive.h. */
 #define OPENSSL_SUPPRESS_DEPRECATED
 #include "archive.h"
 

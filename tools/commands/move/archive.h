@@ -1,4 +1,5 @@
-/* An export in memory, and its JSON. lokt-formats(5) describes that format under EXPORTS. */
+/* Defines struct archive, which holds what `lokt export` saves, and converts it to and from JSON. lokt-formats(5)
+ * describes the JSON under EXPORTS. */
 #ifndef TOOLS_ARCHIVE_H
 #define TOOLS_ARCHIVE_H
 
@@ -14,18 +15,18 @@
 #include "core/base/text.h"
 
 #define ARCHIVE_FORMAT "lokt-export"
-/* The newest version of the export format. An export gets the lowest version that can express its contents, so an older
- * lokt imports all of it or nothing. Version 2 adds "take". Version 3 adds "watches", "declarations", and freezes with a
- * freeze label or a prefix. */
+/* The newest version of the export format. Each export states the lowest version that can express it, so an older lokt
+ * either imports all of it or refuses it. Version 2 adds leases that take several slots. Version 3 adds watches,
+ * declarations, and freezes with a freeze label or on a prefix. */
 #define ARCHIVE_VERSION 3
-#define ARCHIVE_BYTES (1UL << 30)            /* the largest size of an export */
+#define ARCHIVE_BYTES (1UL << 30)            /* the largest size of an export, in bytes */
 #define ARCHIVE_ITEMS 262144                 /* the most items in an export; see archive_items() */
 #define ARCHIVE_NUMBER_MAX ((1LL << 53) - 1) /* the highest integer that JSON carries exactly */
 
 enum term_kind { TERM_FREEZE, TERM_LEASE, TERM_COOLDOWN, TERM_KINDS };
 
-/* run_keys lists the optional JSON members that describe the last run of a cooldown, each with its highest valid value.
- * An older lokt ignores these members. */
+/* The size of run_keys. That table lists the optional JSON members in which a cooldown describes its job's last run, such
+ * as "exit", each with its highest valid value. An older lokt ignores these members. */
 #define RUN_KEYS 5
 extern const struct run_key {
 	const char *key;
@@ -35,61 +36,66 @@ extern const struct run_key {
 /* A freeze, a lease or a cooldown. */
 struct term {
 	enum term_kind kind;
-	/* The lock's name, or the sorted names of a group of locks joined by '+'. A freeze may also have a path, a prefix
-	 * or @all here. */
+	/* The lock's name. For a group of locks, the sorted names joined by '+'. For a freeze it may also be a path, a
+	 * prefix or "@all". */
 	char names[SPEC_MAX + 1];
 	char label[OWNER_MAX + 1]; /* the freeze label of a freeze, or empty */
-	/* True for the freeze of a prefix that does not apply to the names of other teams. */
+	/* True for a freeze on a prefix that exempts the locks which are declared for other teams. */
 	bool spares;
 	char owner[OWNER_MAX + 1], reason[REASON_MAX + 1];
 	uint32_t uid;
 	bool shared;
-	/* For a lease: the size of its pool, and how many of the slots it takes. In both, 0 may stand for 1. */
+	/* For a lease: `slots` is the size of its pool, and `take` is how many slots the lease has. 0 means the same as
+	 * 1. */
 	uint32_t slots, take;
-	/* The slot numbers of a lease in a pool: `take` numbers for each name. term_numbers() counts them. */
+	/* The slots that a lease has in its pool: `take` slot numbers for each lock name. term_numbers() returns the
+	 * total. */
 	uint32_t slot[GROUP_MAX];
 	int64_t token;
 	int64_t ttl_ms; /* the TTL of a lease or a freeze, or the length of a cooldown */
-	/* The start and the end, in milliseconds since 1970. A cooldown has no `since_ms`. */
+	/* When the freeze, lease or cooldown began and when it expires, in ms since 1970. A cooldown has no
+	 * `since_ms`. */
 	int64_t since_ms, until_ms;
-	/* For a cooldown: the value of each member in run_keys, or -1 if the member is absent. */
+	/* For a cooldown: facts about its job's last run, such as the exit code, in the order of run_keys. -1 means
+	 * unknown. */
 	int64_t run[RUN_KEYS];
-	/* True if the import leaves this item out: it has expired, or it is a cooldown and the mount has another on one
-	 * of its names. */
+	/* True if the import leaves this item out. That happens if it has expired, or if it is a cooldown and the mount
+	 * has a different cooldown on one of its lock names. */
 	bool skipped;
 	bool present; /* in an import: the mount has this item already */
 };
 
-/* What an export records about a watched job that has failed or is overdue. The JSON members are optional, and an older
- * lokt ignores them. Times are milliseconds since 1970, or 0 for none. */
+/* What an export records about a watched job that has failed or is overdue. Times are milliseconds since 1970, or 0 for
+ * none. In the JSON all of this is optional, and an older lokt ignores it. */
 struct watch_trouble {
 	uint32_t failures, acked_uid;
-	/* When the job last failed, or a run of guard ended without an outcome. */
+	/* When a run of the job last failed, or ended without an exit code. */
 	int64_t failed_ms;
-	int64_t due_ms; /* the deadline that the overdue job has missed */
+	int64_t due_ms; /* if the job is overdue, when its next success was due */
 	int64_t acked_ms;
-	/* When a freeze last refused the job's start, while that refusal excuses the job for being overdue. */
+	/* When a freeze last kept the job from starting, if that still excuses the job for being overdue. */
 	int64_t stopped_ms;
 };
 
-/* The watch of a job: its name, its user, and the time without a success after which it is overdue. An export does not
- * include the job's runs. */
+/* An exported watch, which expects a job to succeed at least every `overdue_ms`. The job is identified by its name and
+ * its user. Its past runs are not exported. */
 struct watch {
 	char name[NAME_MAX_LEN + 1];
 	uint32_t uid;
 	int64_t overdue_ms;
-	/* In an import: the `overdue_ms` with which the mount already watches this job, or 0. */
+	/* In an import: the `overdue_ms` of the watch that the mount already has for this job, or 0 if it has none. */
 	int64_t present_ms;
 	struct watch_trouble trouble;
 };
 
 enum file_kind { FILE_PLAIN, FILE_FOLDER, FILE_SYMLINK, FILE_HARDLINK, FILE_KINDS };
 
-/* A file, folder or link below the mount's files/. A hard link uses only `path`, and `data` for the path of its target. */
+/* A file, folder or link below the mount's files/. For a hard link, `data` is the path of its target, and `stat` is not
+ * exported. */
 struct file {
 	enum file_kind kind;
 	char *path;       /* the path relative to files/; owned */
-	struct text data; /* the contents or the link's target, with a NUL behind `len`; owned */
+	struct text data; /* the file's contents or the link's target, followed by a NUL; owned */
 	struct stat stat; /* only the mode, uid, gid, atime and mtime are exported */
 	bool present;     /* in an import: the mount has a file at this path already */
 };
@@ -100,12 +106,12 @@ struct archive {
 	struct file *files;                 /* owned; sorted by path */
 	struct watch *watches;              /* owned; sorted as by archive_sort() */
 	struct declared_file *declarations; /* owned; sorted by pattern_compare() */
-	/* The watches that `declarations` set, but only of jobs that have failed or are overdue; owned. */
+	/* The watched jobs that have failed or are overdue, and whose watch comes from a declaration; owned. */
 	struct watch *declared_watches;
 	size_t n_terms, n_files, n_watches, n_declarations, n_declared_watches;
 };
 
-/* The name of each enum term_kind and of each enum file_kind, as the JSON and the messages spell it. */
+/* The words for the values of enum term_kind and enum file_kind, such as "lease" and "folder", for JSON and messages. */
 extern const char *const term_words[TERM_KINDS], *const file_words[FILE_KINDS];
 
 /* archive.c */
@@ -113,7 +119,8 @@ extern const char *const term_words[TERM_KINDS], *const file_words[FILE_KINDS];
 /* Frees all that an archive owns, and empties it. */
 void archive_finish(struct archive *archive);
 
-/* Makes room for one more item in an array of `count`, and returns the array. Ends the program if there is no memory. */
+/* Grows an array of `count` elements of `size` bytes, so that one more fits. Returns the array, which may have moved.
+ * Ends the program if memory runs out. */
 void *array_grow(void *array, size_t count, size_t size);
 
 /* Each of these appends a zeroed item to one of the archive's arrays, and returns the item. The pointer is valid until
@@ -127,15 +134,16 @@ struct declared_file *archive_add_declaration(struct archive *archive);
 /* Returns the total number of an archive's freezes, leases, cooldowns, watches, declarations and files. */
 size_t archive_items(const struct archive *archive);
 
-/* Returns how many entries of term::slot a lease uses. Returns 0 if the lease is not in a pool, or if term::slot has no
- * room for all its slot numbers. */
+/* Returns how many slot numbers a lease has in term::slot. Returns 0 if the lease is not in a pool, or has more slots
+ * than that array can hold. */
 size_t term_numbers(const struct term *term);
 
-/* Returns the first lease that is not skipped and takes several slots, or NULL. */
+/* Returns the archive's first lease that takes more than one slot, or NULL. It ignores leases that an import leaves
+ * out. */
 const struct term *archive_find_take(const struct archive *archive);
 
-/* Returns the first freeze that is not skipped and has a freeze label or a prefix, or NULL. Such a freeze needs version 3
- * of the format. */
+/* Returns the archive's first freeze that has a freeze label or is on a prefix, or NULL. Such a freeze needs version 3 of
+ * the export format. It ignores freezes that an import leaves out. */
 const struct term *archive_find_new_freeze(const struct archive *archive);
 
 /* Returns true if the job has failed or is overdue. */
@@ -147,16 +155,16 @@ static inline bool watch_trouble_is_set(const struct watch_trouble *trouble)
 /* Returns true if the import leaves this watch out, because the mount already watches the job with another `overdue_ms`. */
 bool watch_is_skipped(const struct watch *watch);
 
-/* Puts a NUL behind a text. Ends the program if an allocation for the text has failed. */
+/* Terminates `text` with a NUL. Ends the program if memory has run out, now or while the text was built. */
 void text_end(struct text *text);
 
-/* Compares the names or prefixes of two declarations, as for qsort(3). Exact names come first, and a prefix comes before
- * any shorter prefix of it. So the first declaration that matches a lock's name is the one that governs the lock. */
+/* Compares the patterns of two declarations, as for qsort(3). Exact names sort before prefixes, and "ab*" sorts before
+ * "a*". So in sorted order, the first declaration that matches a lock's name is the one that applies. */
 int pattern_compare(const char *a, const char *b);
 
-/* Sorts an archive. Declarations are sorted by pattern_compare(). Files are sorted by path, so that each folder comes
- * before its contents. Watches are sorted by falling uid, and then by name. The total of max_jobs does not limit root, so
- * root's watches come last and do not use up that total before the other users' are imported. */
+/* Sorts an archive into the order of import. Declarations are sorted by pattern_compare(), and files by path, so that a
+ * folder precedes its contents. Watches are sorted by descending uid and then by name. That puts root's watches last:
+ * they count towards the total that max_jobs limits, but only other users are refused by that limit. */
 void archive_sort(struct archive *archive);
 
 /* Returns the file with this path in a sorted archive, or NULL. */
@@ -169,19 +177,20 @@ struct watch *archive_find_watch(const struct archive *archive, const struct wat
  * missing or invalid. */
 int64_t json_time(const cJSON *object, const char *key);
 
-/* Writes the SHA-256 of a value as 64 hex digits. Neither blanks nor the order of members change it. */
+/* Writes the SHA-256 of a JSON value as 64 hex digits. Whitespace and the order of an object's members do not affect
+ * it. */
 void json_sum(const cJSON *value, char hex[65]);
 
 /* archive_write.c */
 
-/* Appends the JSON of an archive, without its checksum and the closing brace. */
+/* Appends an archive to `text` as a JSON object. It leaves the object open, so that the caller can add the checksum. */
 void archive_write(const struct archive *archive, struct text *text);
 
-/* Appends the JSON members "names" and "token" of a lease or a cooldown. For a lease it adds the mode and the slots, and
- * for a cooldown the last run. */
+/* Appends the JSON members "names" and "token" of a lease or a cooldown to `text`. For a lease it adds the mode and the
+ * slots, and for a cooldown the facts about its job's last run. */
 void term_write_grant(const struct term *term, struct text *text);
 
-/* Appends the members of a watch. */
+/* Appends the JSON members that describe a watch to `text`, without braces. */
 void watch_write(const struct watch *watch, struct text *text);
 
 /* archive_parse.c */
@@ -190,7 +199,7 @@ void watch_write(const struct watch *watch, struct text *text);
  * which `name` names the input. */
 cJSON *archive_parse(int fd, const char *name);
 
-/* Prints the error that the input `name` is not an export. Returns false. */
+/* Prints an error which says that the input `name` was not written by `lokt export`. Always returns false. */
 bool foreign_refuse(const char *name);
 
 /* archive_check.c */

@@ -1,4 +1,4 @@
-/* Checks that the items of an export fit together. See archive.h. */
+/* Checks that the items of an export do not contradict each other. See archive.h. */
 #include <inttypes.h>
 
 #include "archive.h"

@@ -1,4 +1,4 @@
-/* Turns the bytes of an export into JSON, within bounds of size and depth. See archive.h. */
+/* Reads an export and parses it as JSON. It refuses input that is too large or nested too deeply. See archive.h. */
 #include <errno.h>
 #include <stdlib.h>
 #include <unistd.h>

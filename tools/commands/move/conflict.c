@@ -1,4 +1,4 @@
-/* Compares an import with its mount, before anything is changed. See site.h. */
+/* Finds the conflicts between an export and the mount that is to import it, before anything is changed. See site.h. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>

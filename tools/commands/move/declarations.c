@@ -1,4 +1,4 @@
-/* The declarations of an export or an import. See site.h. */
+/* Reads a mount's declarations for `lokt export`, and checks and creates declarations for `lokt import`. See site.h. */
 #include "base/json.h"
 #include "base/output.h"
 #include "site.h"

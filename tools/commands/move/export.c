@@ -1,4 +1,5 @@
-/* lokt export: writes the leases, cooldowns, freezes, watches, declarations, files and next token of a mount. */
+/* lokt export: prints a mount's lasting state as JSON. That is its leases, cooldowns, freezes, watches, declarations and
+ * files, and the next token that it would grant. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>

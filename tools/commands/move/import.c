@@ -1,4 +1,5 @@
-/* lokt import: adds an export to a mount. It checks everything first, and each later step can be repeated. */
+/* lokt import: adds what `lokt export` has saved to a mount. It checks everything before it changes anything, and an
+ * interrupted import can be run again. */
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>

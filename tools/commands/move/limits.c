@@ -1,4 +1,4 @@
-/* Adds up the usage of each user after an import, and compares it with the mount's limits. See site.h. */
+/* Checks that an import would not take any user over the mount's limits. See site.h. */
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* Opens a mount for an admin, and reads its state. See site.h. */
+/* Opens a mount for `lokt export` or `lokt import`, which only an admin may run, and reads its state. See site.h. */
 #include "site.h"
 
 #include <errno.h>

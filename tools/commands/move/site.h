@@ -1,4 +1,4 @@
-/* The mount that an export comes from, or that an import goes to. */
+/* Reads and changes the mount that `lokt export` saves or `lokt import` fills. struct site represents that mount. */
 #ifndef TOOLS_SITE_H
 #define TOOLS_SITE_H
 
@@ -8,34 +8,35 @@
 struct site {
 	struct mount mount;
 	const char *verb; /* "export" or "import", for messages */
-	/* Descriptors of the mount's file renew and its folders files/ and declared/, or -1; owned. */
+	/* Descriptors of the file "renew" and the folders files/ and declared/ in the mount, or -1; owned. */
 	int renew, files, declared;
-	cJSON *status; /* status.json, with the bytes of its texts unchanged; owned */
-	cJSON *jobs;   /* jobs.json; NULL: the daemon is too old for it; owned */
+	/* The mount's status.json, parsed without altering any bytes in its strings; owned. */
+	cJSON *status;
+	cJSON *jobs; /* the mount's jobs.json, or NULL if the daemon is too old to have it; owned */
 };
 
 /* site.c */
 
-/* Finds the mount (`flag` as for mount_find()), checks that this user is an admin there, and reads its current status.
- * Returns CODE_OK, or another exit code after a message. site_close() follows in both cases. */
+/* Finds the mount, checks that this user is an admin there, and reads its status. `flag` is the value of --mount, or
+ * NULL. Returns CODE_OK, or another exit code after a message. Call site_close() in either case. */
 int site_open(struct site *site, const char *verb, const char *flag);
 void site_close(struct site *site);
 
-/* Reads the status and the jobs again. Returns false after a message. */
+/* Reads the mount's status.json and jobs.json again. Returns false after a message. */
 bool site_read(struct site *site);
 
 /* Returns the member `key` of a JSON object, such as the mount's status, or NULL if there is none. */
 const cJSON *site_member(const cJSON *object, const char *key);
 
-/* Adds the leases, cooldowns and freezes in the status to an archive. */
+/* Adds the mount's leases, cooldowns and freezes to an archive, as site::status shows them. */
 void site_terms(const struct site *site, struct archive *archive);
 
-/* Adds the mount's watches to an archive, and sorts the archive. A watch that a declaration sets is added only if its job
- * has failed or is overdue. */
+/* Adds the mount's watched jobs to an archive, and sorts the archive. A job whose watch comes from a declaration is added
+ * only if it has failed or is overdue. */
 void site_watches(const struct site *site, struct archive *archive);
 
-/* Writes "1 freeze, 3 leases, 0 cooldowns and 7 files", for the items that are not skipped. Watches and declarations
- * appear if there are any. */
+/* Writes a summary of an archive, such as "1 freeze, 3 leases, 0 cooldowns and 7 files". Watches and declarations are
+ * mentioned only if there are any. Items that an import leaves out are not counted. */
 void counts_spell(char out[128], const struct archive *archive);
 
 /* declarations.c */
@@ -43,24 +44,23 @@ void counts_spell(char out[128], const struct archive *archive);
 /* Adds the mount's declarations to an archive. Returns false after a message. */
 bool site_declarations(const struct site *site, struct archive *archive);
 
-/* Returns why one of an archive's declarations cannot be imported, or NULL. */
+/* Returns the reason why the archive's declaration `file` cannot be imported into the mount, or NULL if it can. */
 const char *declaration_conflict(
 	const struct site *site, const struct archive *archive, const struct declared_file *file);
 
-/* Creates the archive's declarations that the mount lacks. Call it last in an import: no limit refuses a declaration, but
- * declarations count towards limits that could refuse other items. Returns false after a message. */
+/* Creates the archive's declarations that the mount lacks. Returns false after a message. Call it after the other items
+ * are imported: declarations count towards the mount's limits, but are never refused by them. */
 bool declarations_put(const struct site *site, const struct archive *archive);
 
 /* conflict.c */
 
-/* Compares an import with the mount, and sets `skipped`, `present` and `present_ms` in the archive's items. Returns
- * CODE_OK if the items that remain fit into the mount, or another exit code after printing the conflicts. Changes nothing
- * in the mount. */
+/* Checks whether an archive can be imported, without changing the mount. It marks the items that the mount already has,
+ * and those that the import will leave out. Returns CODE_OK, or another exit code after printing the conflicts. */
 int conflicts_find(const struct site *site, struct archive *archive);
 
 /* limits.c */
 
-/* Returns false after a message if the items that are neither skipped nor present would exceed a limit of the mount. */
+/* Returns false, after a message, if the items that an import would add exceed a limit of the mount. */
 bool limits_check(const struct site *site, const struct archive *archive);
 
 #endif

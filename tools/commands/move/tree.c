@@ -1,4 +1,4 @@
-/* Finds and reads files. See tree.h. */
+/* Lists and reads the files that users keep in a mount. See tree.h. */
 #include "tree.h"
 
 #include <dirent.h>

@@ -1,5 +1,6 @@
-/* The files of a mount, for an export or an import. Other users can change them meanwhile, so no path follows a symbolic
- * link or enters another file system. `root` is a descriptor of files/ or run/. */
+/* Reads and creates the files that users keep in a mount, for an export or an import. Other users can change them
+ * meanwhile, so these functions never follow a symbolic link or enter another file system. `root` is a descriptor of
+ * files/ or run/. */
 #ifndef TOOLS_TREE_H
 #define TOOLS_TREE_H
 

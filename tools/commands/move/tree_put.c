@@ -1,4 +1,5 @@
-/* Creates the files of an import. Each is prepared under a random name in the root, and then renamed. See tree.h. */
+/* Creates the files of an import. Each is written under a temporary name at the top of files/, and then renamed. See
+ * tree.h. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>

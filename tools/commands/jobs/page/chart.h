@@ -1,12 +1,12 @@
-/* Prints the page's table, with a row and a lane for each job. There is one SVG path for each kind of mark in a lane. */
+/* Prints the web page's table of jobs. Each job has a row, with its runs drawn in SVG on a timeline. */
 #ifndef TOOLS_PAGE_CHART_H
 #define TOOLS_PAGE_CHART_H
 
 #include "lanes.h"
 #include "markup.h"
 
-/* Prints the page's table of jobs, without the timeline if `lanes` is NULL. If the SVG paths of a job's lane need more than
- * `lane_bytes`, the lane is drawn coarser: neighbouring columns are merged, down to a single column. */
+/* Prints the web page's table of jobs, without the timeline if `lanes` is NULL. If the SVG of a job's timeline would
+ * exceed `lane_bytes`, it is drawn at a lower resolution. */
 void chart_put(struct markup *markup, const struct job_rows *rows, const struct lanes *lanes,
 	size_t lane_bytes);
 

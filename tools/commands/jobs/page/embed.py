@@ -1,8 +1,8 @@
-"""Writes the parts of page.html as the C table of markup.h.
+"""Converts the HTML templates in page.html into a C source file, which defines markup_parts (see markup.h).
 
     embed.py PAGE STYLE SCRIPT OUTPUT
 
-It puts the style, the script and their hashes into the page, and removes the markup's indentation.
+It inserts the style sheet, the script and their hashes into the templates, and removes the HTML's indentation.
 """
 import base64
 import hashlib

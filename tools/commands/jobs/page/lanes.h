@@ -1,12 +1,14 @@
-/* Sorts the runs of the log into a lane for each name of the board. A lane has a fixed number of columns, and a column keeps
- * each kind of mark that fell into it. So memory does not grow with the log, and no success hides a failure. */
+/* Reads the audit log into the web page's timeline, which has a lane for each lock name. A lane is divided into a fixed
+ * number of columns, so memory does not grow with the log. Each column records every kind of event in its period, so a
+ * success never hides a failure. */
 #ifndef TOOLS_PAGE_LANES_H
 #define TOOLS_PAGE_LANES_H
 
 #include "commands/jobs/rows.h"
 #include "commands/stats/stats_query.h"
 
-/* The number of columns in a lane of the timeline, each about a pixel wide. page.html has this number too. */
+/* The number of columns into which the web page's timeline is divided, each about a pixel wide. page.html has this number
+ * too. */
 #define LANE_COLUMNS 720
 /* The number of a job's latest successes from which its current duration is estimated. */
 #define LANE_RECENT 3
@@ -22,54 +24,61 @@ enum mark {
 	MARKS
 };
 
-/* The holder of one run. */
+/* Who held the lock during one run of a job. */
 struct runner {
-	uint64_t token; /* the token of the run's grant; 0: there is no such run */
+	uint64_t token; /* the token of the run's hold; 0 if this struct describes no run */
 	int64_t uid;
 	char owner[OWNER_MAX + 1];
-	char group[SPEC_MAX + 1]; /* the group of locks that the run held, "a+b"; "" for one name */
+	/* If the run held a group of locks, their names, such as "a+b"; otherwise "". */
+	char group[SPEC_MAX + 1];
 };
 
 struct lane {
 	const char *name;
 
-	/* The members up to `blocked_ms` cover only the period of the timeline. */
-	/* For each column, the kinds of mark that fell into it: a bit for each enum mark. */
+	/* The members from here to `blocked_ms` describe only the period that the timeline shows. */
+	/* For each column of the timeline, the kinds of event that happened in its period: one bit for each enum mark. */
 	uint8_t marks[LANE_COLUMNS];
-	/* For each column, the duration of its longest run with MARK_OK or MARK_UNTOLD. */
+	/* For each column of the timeline, the duration of the longest run there that ended without failing. */
 	uint32_t longest_ms[LANE_COLUMNS];
 	uint64_t counts[MARKS];
-	/* The holder that caused the longest wait at this name, or else the last refusal. */
+	/* The holder of this lock who caused the longest wait. If no wait lasted a second, the holder who caused the last
+	 * refusal. */
 	struct runner blocker;
-	/* How long the wait that `blocker` caused was; 0 if it caused a refusal. */
+	/* The length of the longest wait, which `blocker` caused. 0 if `blocker` only caused a refusal. */
 	int64_t blocked_ms;
 
-	/* The remaining members cover the whole log, not only the period of the timeline. */
-	struct histogram successes;     /* the durations of all successful runs */
-	int64_t recent_ms[LANE_RECENT]; /* the durations of the latest successes, as a ring */
-	/* `holder` is the run that was granted last, until its hold ends. `leaver` is the run whose hold ended last. */
+	/* The members from here on describe the whole audit log, not only the period that the timeline shows. */
+	struct histogram successes; /* the durations of all successful runs */
+	/* A ring buffer with the durations of the latest successful runs. */
+	int64_t recent_ms[LANE_RECENT];
+	/* These change while the log is read. `holder` is the run that was last granted the lock, until its hold ends.
+	 * `leaver` is the run whose hold ended last. */
 	struct runner holder, leaver;
-	int64_t left_ms; /* when the hold of `leaver` ended, in ms since 1970 */
+	int64_t left_ms; /* when the lock's most recent hold ended, in ms since 1970 */
 };
 
 struct lanes {
 	int64_t from_ms, to_ms; /* the timeline's start and end, in ms since 1970 */
-	/* True if `from_ms` is to move forward to the log's first line, when the mount is younger than the timeline. */
+	/* True if the timeline should not begin before the mount's first log line. lanes_read() then raises `from_ms` if
+	 * needed. */
 	bool starts_with_log;
 	struct lane *all; /* a lane for each lock name, sorted by name */
 	size_t count;
-	struct stats_query query; /* the query that has read the log; it has the log's coverage */
+	/* The query with which the audit log was read; it knows which period the log covers. */
+	struct stats_query query;
 };
 
-/* Reads the log, and builds a lane for each name in `rows`, which must not be empty. The caller sets from_ms, to_ms and
- * starts_with_log, and zeroes the rest of `lanes`. Returns 0 or an errno. The lanes last until the process ends. */
+/* Reads the audit log, and builds the timeline's lane for each lock name in `rows`, which must not be empty. The caller
+ * must zero `lanes`, and then set from_ms, to_ms and starts_with_log. Returns 0 or an errno. The lanes are never
+ * freed. */
 int lanes_read(struct lanes *lanes, const struct mount *mount, const struct job_rows *rows);
 
-/* Returns the lane of a name, or NULL. */
+/* Returns the timeline's lane for the lock `name`, or NULL. */
 struct lane *lanes_find(const struct lanes *lanes, const char *name);
 
-/* Returns true if a job has become slower. It then has set `*now_ms` to the median duration of the latest successes, and
- * `*usual_ms` to the median of all successes. */
+/* Returns true if a job's latest successful runs took much longer than usual. `*now_ms` is then their median duration,
+ * and `*usual_ms` is the median of all its successful runs. */
 bool lane_is_slower(const struct lane *lane, int64_t *now_ms, int64_t *usual_ms);
 
 #endif

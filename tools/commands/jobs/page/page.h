@@ -1,7 +1,7 @@
-/* lokt jobs --html: the board as one web page. Start reading the page here.
+/* lokt jobs --html: prints the board as one web page. To understand this folder, start here.
  *
- * cards.h prints the jobs in trouble. lanes.h sorts the log into a lane for each name, and chart.h prints a row with its
- * lane for each job. All of them print the parts of page.html through markup.h. */
+ * cards.h prints the jobs in trouble. lanes.h reads the audit log into a timeline, and chart.h prints the table of jobs
+ * with that timeline. The HTML comes from the templates in page.html, through markup.h. */
 #ifndef TOOLS_PAGE_PAGE_H
 #define TOOLS_PAGE_PAGE_H
 
@@ -9,16 +9,17 @@
 #include "commands/jobs/sample.h"
 
 struct page {
-	const char *where; /* --mount */
-	/* The mount's status and job records; it has no records if the mount is down. */
+	const char *where; /* the value of --mount, or NULL */
+	/* The mount's status and job records. Its member `records` is NULL if the mount is down. */
 	const struct sample *sample;
 	const struct job_rows *rows; /* the rows that the page shows */
-	size_t more;                 /* the number of rows that only --all shows */
-	const int64_t *since_ms;     /* where the timeline begins, since 1970; NULL: the default */
+	size_t more; /* the number of rows that were left out, which --all would show */
+	/* When the timeline begins, in ms since 1970; NULL for the default. */
+	const int64_t *since_ms;
 };
 
-/* Prints a whole page in any case. Returns false if the mount is down or cut off, or its log cannot be read. The page
- * then says so. */
+/* Prints the web page. Returns false if the mount is down or cut off, or its log cannot be read. Even then it prints a
+ * complete page, which names the problem. */
 bool page_print(const struct page *page);
 
 #endif

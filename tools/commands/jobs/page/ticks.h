@@ -1,4 +1,4 @@
-/* The time axis of the page's timeline. */
+/* Prints the time axis of the web page's timeline. */
 #ifndef TOOLS_PAGE_TICKS_H
 #define TOOLS_PAGE_TICKS_H
 
@@ -6,8 +6,8 @@
 
 #include "markup.h"
 
-/* Prints the ticks of the time axis: the template `part` of page.html, once for each of up to eight round local times.
- * `from_ms` and `to_ms` are the ends of the axis, in ms since 1970. */
+/* Prints up to eight ticks on the time axis, at round local times. `part` names the HTML template for one tick. `from_ms`
+ * and `to_ms` are the ends of the axis, in ms since 1970. */
 void ticks_put(struct markup *markup, const char *part, int64_t from_ms, int64_t to_ms);
 
 #endif
