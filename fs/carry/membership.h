@@ -1,8 +1,5 @@
-/* A mount's session: its membership in a cluster, which expires at a deadline unless the mount keeps it alive. This
- * struct survives a restart of the mount's server process, so that a restart cannot extend the deadline.
- *
- * A batch is one record of the cluster's log in etcd. A restore of etcd from a backup may lose batches. The audit log is
- * the host's local record of grants and other events. */
+/* Defines what a host remembers of its session, which is its membership in a cluster. The struct lies in the carry, so
+ * that a restart of the server cannot extend the session's deadline. */
 #ifndef FS_MEMBERSHIP_H
 #define FS_MEMBERSHIP_H
 
@@ -16,8 +13,8 @@ struct membership {
 		/* Selects the range of fencing tokens, and rises with each restore of etcd. The host keeps the highest
 		 * value that it knows, so that tokens do not repeat after the next restore. */
 		uint32_t epoch;
-		/* True if the other hosts outvoted the last lines of this host's audit log. The absence of those lines
-		 * from etcd is then no sign of a restore. */
+		/* True if the last lines of this host's audit log differed from those of the other hosts, which
+		 * outvoted it. If etcd lacks those lines, that is then no sign that etcd was restored from a backup. */
 		bool disowned;
 	} persisted;
 	uint64_t mount;   /* random id of this mount; part of each of its session ids */
@@ -28,17 +25,24 @@ struct membership {
 	/* True once this mount has begun to serve. If the mount joins again later, it does not overwrite the cluster's
 	 * settings with its own. */
 	bool configured;
-	/* The next three members lie in what was padding, so an older server leaves them 0. */
-	bool beatless; /* true if another host may end the session without a look at its beat */
-	bool renewed;  /* true if a loading server has renewed a hold, and the log lacks that */
-	/* By how many BEAT_STEP_NS the beats of loading servers have moved the deadline since the last batch. */
+
+	/* Older releases have padding in place of `beatless`, `renewed` and `load_steps`, and so leave them 0. */
+
+	/* True if beats do not keep this session alive: other hosts may end it without reading its beat. */
+	bool beatless;
+	/* True if a hold was renewed while the server was loading the cluster's state, and the renewal is not in the
+	 * cluster's log yet. */
+	bool renewed;
+	/* How far beats have extended the deadline while a server was loading the cluster's state, in units of
+	 * BEAT_STEP_NS. It is reset to 0 when a batch extends the deadline. */
 	uint32_t load_steps;
 	uint64_t deadline_ns; /* when the session expires, on CLOCK_BOOTTIME; 0 without a session */
-	int64_t lead_ns;      /* add this to CLOCK_BOOTTIME to get the time that hosts share */
+	int64_t lead_ns;      /* add this to CLOCK_BOOTTIME to get the cluster's time */
 	/* The last readings of CLOCK_BOOTTIME and the wall clock, to detect a jump of either. */
 	uint64_t boot_ns;
 	int64_t wall_ms;
-	/* Number and combined hash of the batches applied so far, to detect a restore of etcd. `count` is 0 if unknown. */
+	/* The number of batches that this host has applied, and their combined hash. They reveal a restore of etcd,
+	 * which may lose batches. `count` is 0 if not known. */
 	uint64_t count, history;
 };
 

@@ -1,4 +1,4 @@
-/* Promises: replies that the previous server had not sent when it crashed, although their lines are in the log. */
+/* Handles promises: replies that the previous server had not sent when it crashed, although their lines are in the log. */
 #ifndef FS_PROMISE_H
 #define FS_PROMISE_H
 
@@ -14,14 +14,15 @@ struct promises {
 	size_t count;
 };
 
-/* Takes those that count from what was carried over: the log has got as far as line `seq`. */
+/* Copies from the carry into `promises` each promise whose line has reached the log. `seq` is the number of the log's
+ * last line. */
 void promises_take(struct promises *promises, const struct carry_head *head, uint64_t seq);
 
-/* Keeps them for the next server: this one may die before it has given the answers. None is missing in between, since each
- * moves towards the first or stays. */
+/* Writes `promises` back into the carry, since this server too may crash before it has sent the replies. A crash during
+ * this call loses none of them, because each promise stays in place or moves towards the start of the list. */
 void promises_keep(const struct promises *promises, struct carry_head *head);
 
-/* What the request of this number was promised; NULL: nothing. */
+/* Returns the reply that was promised to the request with the FUSE id `unique`, or NULL if there is none. */
 const struct carry_promise *promise_find(const struct promises *promises, uint64_t unique);
 
 #endif

@@ -1,5 +1,6 @@
-/* Where a host keeps its log: on this machine's disk (local.c) or in etcd, for a cluster (uplink.c). host_open() chooses once.
- * Other code calls an operation or reads a fact here, and never asks which backend it has. */
+/* Defines the interface to a host's backend, which keeps the log either on this machine's disk (local.c) or in etcd for
+ * a cluster (uplink.c). host_open() chooses the backend once. Other code uses these operations and flags, and never
+ * asks which backend it has. */
 #ifndef FS_BACKEND_H
 #define FS_BACKEND_H
 
@@ -17,11 +18,13 @@ struct standing {
 	uint32_t number;
 	/* The number of the host's present session, see cluster_session(); 0 if it has none, or is a single host. */
 	uint32_t session;
-	bool loading; /* the engine is still empty, since the state is not read yet */
-	/* The host is loading the state after a restart of the server, and etcd does not seem to be down. */
+	/* True while the engine is empty, because the host has not read the cluster's state yet. */
+	bool loading;
+	/* True while a restarted server loads the cluster's state, unless etcd seems to be down. */
 	bool reloading;
-	bool serving; /* grants can be logged */
-	/* The engine has not yet applied a local request that needs no answer, such as a close. */
+	bool serving; /* true if the host can log grants, and so can grant locks */
+	/* True while this host has sent an event that the engine has not applied yet and that no process waits for,
+	 * such as a close. */
 	bool lags;
 	bool joining; /* the host has no session, and is trying to get one */
 	bool stalled; /* the host has a session, but a commit is overdue */
@@ -44,7 +47,8 @@ struct backend {
 	/* Returns the milliseconds until the host gives up its session. The pointer is NULL if the backend has no
 	 * sessions. */
 	uint64_t (*term_ms)(const struct host *host);
-	/* Handles all deadlines that are due at `now`. Logs the resulting lines and gives their answers as it goes. */
+	/* Handles all timeouts that are due at `now`. Logs the resulting events, and replies to the requests that they
+	 * affect. */
 	void (*tick)(struct host *host, const struct now *now);
 	/* Reattaches a file that was open in the previous server to its claim. Returns the claim's id, or 0 if the claim
 	 * has ended. For a hold, `request` is what host::notice gets later. For a lease it is NULL. */
@@ -57,57 +61,68 @@ struct backend {
 	/* Ends all waits and refuses new holds, as halt() does. Then logs the stop, or leaves the cluster. */
 	void (*stop)(struct host *host);
 
-	/* The following operations are NULL where a backend has nothing to do. */
+	/* Each function pointer from here on may be NULL, if the backend does not need that operation. */
 
-	/* Frees what only this backend has, also after open() has failed. */
+	/* Frees this backend's own resources. It is called even if open() has failed. */
 	void (*close)(struct host *host);
-	/* Sends the events of the batch that has just ended. */
+	/* Sends to etcd the events from the batch of FUSE requests that the server has just handled. */
 	void (*send)(struct host *host);
-	/* Returns a descriptor that is readable when receive() has replies to take. */
+	/* Returns a descriptor to poll for replies from etcd. When it is readable, call receive(). */
 	int (*fd)(const struct host *host);
 	void (*receive)(struct host *host);
-	/* Calls host::notice for each hold that has a pending notice. */
+	/* Wakes each holder whose hold may be lost or may have a new waiter, by calling host::notice. */
 	void (*notify)(struct host *host);
-	/* Checks that the log is still where a restart would find it. If it is not, continues in the log that is there
-	 * now. */
+	/* Checks that the path of the state directory still leads to this server's log. If another log has taken its
+	 * place, continues in that log. */
 	void (*look)(struct host *host);
 	/* Logs a line if the machine has slept or the wall clock was set back since the last call. */
 	void (*clocks)(struct host *host, const struct now *now);
 	/* Keeps the flock(2) and fcntl(2) locks of a file that was open in the previous server. `handle` is the file's
 	 * locker::handle, and `session` its carry_file::session. */
 	void (*adopt_locks)(struct host *host, uint64_t handle, uint32_t session);
-	/* Reads the clock that the engine's times are on, if that is not this machine's. */
+	/* Returns the current time on the engine's clock. Only a backend whose engine does not use this machine's clock
+	 * has this operation. */
 	struct now (*now)(const struct host *host);
-	/* Returns the name of the cluster's host with this number, and stores whether its processes are this machine's.
-	 * `host` is the struct host. It serves as view::host_name. */
+	/* Returns the name of the cluster's host `number`, and sets `*local` if that host's processes run on this
+	 * machine. The argument `host` is a struct host, passed as void so that the function fits view::host_name. */
 	const char *(*host_name)(const void *host, uint32_t number, bool *local);
-	/* Returns the name of the host that causes ERR_OLD_HOST. */
+	/* Returns the name of the cluster's host whose version of Lokt is too old for a request that failed with
+	 * ERR_OLD_HOST. */
 	const char *(*oldest_host)(const struct host *host);
-	/* Writes further members of status.json. */
+	/* Appends this backend's own JSON members to status.json. */
 	void (*status)(const struct host *host, struct text *text);
-	/* Writes further metrics. */
+	/* Appends this backend's own metrics to `text`. */
 	void (*metrics)(const struct host *host, struct text *text);
 
-	/* The kernel may cache names, attributes and contents in run/ and files/, since all changes pass through it. */
+	/* True if the kernel may cache names, attributes and contents in run/ and files/, because no other host can
+	 * change them. */
 	bool kernel_caches;
-	/* An event reaches the engine only after its commit in etcd, and the server handles other requests meanwhile. The
-	 * ticket of the event's request identifies the event until then. */
+	/* True if an event reaches the engine only after its commit in etcd. The server handles other requests
+	 * meanwhile, and refers to the event by its request's ticket. */
 	bool commits_later;
-	/* A write in run/ and files/ is an event, which the log accepts or refuses. Otherwise it reaches the disk first. */
+	/* True if each write in run/ and files/ goes through the cluster's log, and may be refused there. False if a
+	 * write goes to the disk first and is logged later. */
 	bool logs_writes;
-	bool single; /* no other host shares the locks */
-	/* This host's log is a copy, which may lack lines between two files. */
+	bool single; /* true on a single host, which shares its locks with no other host */
+	/* True if this host's audit log is a copy of the cluster's, so that lines may be missing between two of its
+	 * segments. */
 	bool log_has_gaps;
 
 	/* Phrases for the explanations in the file `why` that differ between the backends. */
 	struct {
-		const char *timed_out; /* why a wait has timed out although nothing is in its way */
-		const char *lost;      /* the ways in which a hold can be lost */
-		const char *loading;   /* the explanation while standing::loading is true */
-		/* The explanation of ERR_LOG; NULL if journal::write_err has the reason. */
+		/* The reason to give when a wait has timed out although nothing blocks it now. */
+		const char *timed_out;
+		/* The possible reasons to give when a hold is lost. */
+		const char *lost;
+		/* The reason to give while the host has not read the cluster's state yet. */
+		const char *loading;
+		/* The reason to give when a request could not be logged (ERR_LOG); NULL to use journal::write_err
+		 * instead. */
 		const char *unlogged;
-		const char *too_big; /* the explanation of ERR_TOO_BIG */
-		const char *full;    /* the words before "full", such as "the disk is" */
+		/* The reason to give when a file would become too large (ERR_TOO_BIG). */
+		const char *too_big;
+		/* The start of the message for ENOSPC, up to the word "full", such as "the disk is". */
+		const char *full;
 	} words;
 
 	/* The operations that store the contents of run/ and files/, see files.h. */

@@ -1,4 +1,4 @@
-/* The files of run/ and files/ as a whole. The engine knows which files exist, and their contents are stored next to the
+/* Keeps the engine's list of the files in run/ and files/ consistent with their contents, which are stored next to the
  * log. The two must agree after a restart, and stay together when the log moves to another directory. */
 #ifndef FS_FILES_H
 #define FS_FILES_H

@@ -1,4 +1,5 @@
-/* The backend of a single host: it steps the engine, appends to the log on its disk, and then answers. See backend.h. */
+/* Implements the backend of a single host. It passes each event to the engine, appends the result to the log on the
+ * disk, and then replies. See backend.h. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>

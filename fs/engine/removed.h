@@ -1,4 +1,4 @@
-/* Removed files that the kernel still refers to.
+/* Keeps removed files of run/ and files/ for as long as the kernel still refers to them.
  *
  * A path is resolved by one request and used by the next. A file that is removed in between must still have its attributes
  * and contents, as on a disk. So the host counts the kernel's lookups, and keeps a file that leaves the engine until the

@@ -6,11 +6,12 @@
 
 #include "host.h"
 
-/* Continues in the log that disk_mend() found (EEXIST). Recovers it as at a start, and adds its leases, freezes and files
- * to ours. Tokens that either log has granted are not granted again.
+/* Switches to another log that has replaced ours in the state directory. Call it when disk_mend() has returned EEXIST.
+ * Recovers that log, and adds its leases, freezes and files to ours. Tokens that either log has granted are not granted
+ * again.
  *
- * A lease on a name that is held here by now is lost, with a message. A lease whose token was granted here too gets a new
- * token. If both have a file of the same name, ours stays.
+ * A lease in the other log is dropped, with a message, if its name is held here. It gets a new token if its token was
+ * granted here too. If both logs have a file of the same name, ours stays.
  *
  * Returns 0, or an errno: EEXIST if the other log cannot be used. */
 int log_take_over(struct host *host);

@@ -1,4 +1,4 @@
-/* The backend of a host in a cluster. See uplink.h and backend.h. */
+/* Implements the backend of a host in a cluster, which keeps the log in etcd. See uplink.h and backend.h. */
 #include "uplink.h"
 
 #include <string.h>

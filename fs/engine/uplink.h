@@ -1,4 +1,4 @@
-/* A host in a cluster. Connects fs/cluster/ to etcd, to the clocks and to the state directory. */
+/* Runs a host of a cluster: connects the code in fs/cluster/ to etcd, to the clocks and to the state directory. */
 #ifndef FS_UPLINK_H
 #define FS_UPLINK_H
 

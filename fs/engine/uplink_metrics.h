@@ -1,4 +1,5 @@
-/* The metrics that only a host of a cluster has. Their number does not depend on the hosts or on etcd's members. */
+/* Writes the metrics that only a host of a cluster has. The number of metrics does not grow with the number of hosts or
+ * etcd servers. */
 #ifndef FS_UPLINK_METRICS_H
 #define FS_UPLINK_METRICS_H
 

@@ -1,4 +1,5 @@
-/* The newest lines of a host's copy of the audit log, in the carry. See struct backlog. */
+/* Keeps the newest lines of a cluster host's audit log in the carry, since the disk may still lack them. See struct
+ * backlog. */
 #ifndef FS_BACKLOG_H
 #define FS_BACKLOG_H
 

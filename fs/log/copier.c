@@ -1,4 +1,4 @@
-/* See copier.h, and journal.h for the functions named journal_. */
+/* Hands a cluster host's disk I/O to a worker thread. See copier.h, and journal.h for the functions named journal_*. */
 #include "copier.h"
 
 #include <errno.h>

@@ -10,64 +10,80 @@
 #include "fs/system/worker.h"
 #include "journal.h"
 
-/* A job that writes a part of the backlog. */
+/* A job for the worker thread: writing a range of the backlog to the disk. */
 struct copy_job {
 	struct disk *disk;
 	const struct backlog *backlog;
-	uint64_t from, to; /* `from` advances with each write */
+	/* The range of log offsets that is still to be written. `from` advances with each write. */
+	uint64_t from, to;
 	struct seams seams;
-	uint64_t looked_ns; /* when the directory was last checked */
-	int err;            /* why the last write failed, or 0 */
-	bool saves;         /* `member` is saved after the lines */
+	/* When the job last checked that the log's newest file is still in the state directory. */
+	uint64_t looked_ns;
+	int err; /* the errno of the last write to the log; 0 if it succeeded */
+	/* True if the job also writes `member` to the state file "cluster", after the log lines. */
+	bool saves;
 	struct member member;
 };
 
-/* All times are on CLOCK_MONOTONIC. */
+/* The state of the background writing of a host's audit log. All times are on CLOCK_MONOTONIC. */
 struct copier {
 	struct worker worker;
 	struct backlog *backlog;
-	bool dropped; /* the backlog had no room for the last lines */
-	bool unsaved; /* `member` is newer than the file and the job */
+	/* True if the newest log lines were dropped, because the backlog was full. */
+	bool dropped;
+	/* True if `member` has changed, and no job has been started yet to write it to the state file "cluster". */
+	bool unsaved;
 	struct member member;
 
 	bool lent;
-	uint64_t lent_ns; /* since when */
-	uint64_t due_ns;  /* the next job that writes lines begins no sooner */
-	uint64_t look_ns; /* as journal_copy_deadline() */
+	uint64_t lent_ns; /* when the worker thread was given its current or last job */
+	uint64_t due_ns;  /* the earliest time for the next job that writes log lines */
+	uint64_t look_ns; /* when journal_copy_run() must be called next */
 	uint64_t patience_ns;
-	uint64_t waited_ns; /* since the last journal_copy_run() */
-	uint64_t refusals;  /* as journal_refusals() */
-	bool awaited;       /* one was counted since readers were last woken */
-	bool stalled;       /* the operator has been warned of that */
+	/* How long the server has waited for the worker thread since the last journal_copy_run(). */
+	uint64_t waited_ns;
+	/* The number of times that the server has given up waiting for the disk. */
+	uint64_t refusals;
+	/* True if the server has given up waiting for the disk since it last woke the log's readers. They must be woken
+	 * to try again. */
+	bool awaited;
+	/* True if the operator has been warned that the disk does not respond. */
+	bool stalled;
 
-	/* These stand for the disk while it is lent. */
+	/* The server uses the next four members in place of journal::disk while the worker thread has the disk. `first`
+	 * is the log's oldest offset. */
 	uint64_t first;
 	struct journal_space space;
-	struct spares pins; /* has no files */
-	struct pin all;     /* the disk's only pin meanwhile */
+	/* Holds the pins of the log's readers (the ranges that they still want) while the worker thread has the disk.
+	 * Its list of files stays empty. */
+	struct spares pins;
+	/* A pin that covers the whole log. It replaces the readers' pins while the worker thread has the disk, so that
+	 * deleted files stay readable. */
+	struct pin all;
 
-	/* These belong to the worker while the disk is lent. */
+	/* While the worker thread has a job, only that thread may touch the members from here on. */
 	struct copy_job job;
 	struct errand errand;
 	ssize_t result;
 	int result_errno;
-	char *buffer; /* for the errand's bytes; owned */
+	char *buffer; /* the data that the current errand reads or writes; owned */
 	size_t room;
 };
 
-/* Is the job. It stops at the first line that cannot be written. */
+/* Runs a struct copy_job in the worker thread: writes its log lines to the disk, and stops writing at the first error. */
 void copy_job_run(void *job);
 
-/* Starts the worker. Returns false with errno set. */
+/* Starts the thread that writes the backlog to the disk. Returns false, with errno set, if that fails. */
 bool copier_open(struct journal *journal, struct backlog *backlog, uint64_t patience_ns);
 
-/* Writes all that is left, however long that takes, and ends the worker. */
+/* Writes the rest of the backlog to the disk, however long that takes, and ends the worker thread. */
 void copier_close(struct journal *journal);
 
-/* Returns true once the disk is not lent. Counts a refusal and returns false if the patience ends first. */
+/* Waits until the worker thread is idle, so that the server may use the disk, and returns true. Gives up after
+ * copier::patience_ns at most, counts that in copier::refusals, and returns false. */
 bool copier_reclaim(struct journal *journal);
 
-/* The same without a limit. */
+/* Waits without a time limit until the worker thread is idle, so that the server may use the disk. */
 void copier_await(struct journal *journal);
 
 #endif

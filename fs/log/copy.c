@@ -1,4 +1,4 @@
-/* A host's copy of its cluster's audit log, on the disk. See journal.h and copier.h. */
+/* Writes a host's copy of its cluster's audit log to the disk. See journal.h and copier.h. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>

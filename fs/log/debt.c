@@ -1,4 +1,5 @@
-/* Keeps the ends of holds for the next server while the log cannot take them. See journal.h and struct debt. */
+/* While the log cannot be written, saves the lines that report ended holds in the carry, so that the next server still
+ * has them. See journal.h and struct debt. */
 #include <string.h>
 
 #include "core/base/scan.h"

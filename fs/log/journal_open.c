@@ -1,4 +1,4 @@
-/* Opens the log and prepares it for a new server's first line, and closes the log. See journal.h. */
+/* Opens the log when a server starts, makes it ready for appending, and closes it at the end. See journal.h. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -11,17 +11,24 @@
 #include <stdint.h>
 
 struct retirement {
-	uint64_t floor;  /* 0: the cluster owes no tokens */
-	char folder[48]; /* that this mount has moved the log to; "": none */
+	/* The value that the cluster's tokens must reach, to exceed those of the retired single-host log; 0 if there is
+	 * none. */
+	uint64_t floor;
+	/* The folder that this mount has moved the single-host log to; "" if it has moved none. */
+	char folder[48];
 };
 
-/* Retires the log in the locked directory `state`, if it has that of a single host. Returns false after a message. */
+/* Before a host joins a cluster, moves any single-host log in the state directory `state` into a subfolder. The caller
+ * has the directory's lock. Returns false after a message if that log still has locks or files, or cannot be read or
+ * moved. */
 bool retirement_begin(struct retirement *retirement, const char *state, const char *cluster);
 
-/* Ends it once the cluster's tokens are at the floor. */
+/* Completes the retirement of a single-host log by removing the file "floor". Call it once the cluster's tokens have
+ * reached retirement::floor. */
 void retirement_finish(const struct retirement *retirement, const char *state);
 
-/* Puts the log back after a mount that has failed before it heard of the cluster. */
+/* Moves the single-host log back to where retirement_begin() found it. This is for a mount that has failed before it
+ * reached the cluster. */
 void retirement_undo(const struct retirement *retirement, const char *state);
 
 #endif

@@ -1,5 +1,5 @@
-/* Requests whose bytes are lost: a server without a spool read them, and the kernel is older than Linux 6.9. Only their numbers
- * are known, so they cannot be handled again. */
+/* Answers the FUSE requests that were lost in a restart. That happens if an older server without a spool had read them,
+ * and the kernel cannot resend them (before Linux 6.9). Only their ids are known, so they cannot be handled again. */
 #ifndef FS_ABANDON_H
 #define FS_ABANDON_H
 

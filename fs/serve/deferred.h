@@ -1,5 +1,5 @@
-/* Requests that the server has read and cannot handle yet. Each waits in a list, in order of arrival, and has a copy in the spool
- * for the next server. unnamed.h and loading.h have the reasons. */
+/* Keeps the requests that the server has read but cannot handle yet. Each waits in a list, in order of arrival, and has
+ * a copy in the spool for the next server. unnamed.h and loading.h say why a request may have to wait. */
 #ifndef FS_DEFERRED_H
 #define FS_DEFERRED_H
 

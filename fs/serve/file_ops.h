@@ -1,4 +1,4 @@
-/* The kernel's requests that are allowed only in run/ and files/, and refused elsewhere. */
+/* Handles the FUSE requests that are allowed only in run/ and files/, and refuses them elsewhere. */
 #ifndef FS_FILE_OPS_H
 #define FS_FILE_OPS_H
 

@@ -1,4 +1,4 @@
-/* Requests that wait because the engine of a host in a cluster may be behind.
+/* Delays requests while this host's engine may be behind the cluster's log.
  *
  * close(2) returns before it is committed. A request that would show the state before that close waits for the commit, so that
  * a process sees its own changes. It does not wait long while etcd is away.

@@ -4,13 +4,15 @@
 
 #include "fs/files/common/daemon.h"
 
-/* Reads a file name in the root, locks/, leases/, freezes/ or status/. Returns OK or the error to reply with. After OK,
- * `*name` is the text for its inode, which may lie in `spec`. */
+/* Parses the file name `*name` in the folder `dir`, which is the mount's root or a folder such as locks/ or status/.
+ * Returns OK or the error to reply with. After OK, `*name` is the name to store in the file's inode, and may point into
+ * `spec`. */
 enum err name_accept(
 	const struct daemon *daemon, uint64_t dir, const char **name, struct spec *spec);
 
-/* Returns false for a freeze or a lease that does not exist. All other accepted names do. So does a lease that may wait,
- * since a wait in a create would block its folder (fact 1). */
+/* Returns true if a look-up should find a name that name_accept() has accepted. Only a job, a freeze or a lease can be
+ * absent. A lease whose spec allows waiting is always found, since waiting in a create would block the whole folder
+ * (fact 1 in fs/FUSE.md). */
 bool name_exists(const struct daemon *daemon, uint64_t dir, const char *name);
 
 #endif

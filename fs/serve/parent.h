@@ -4,11 +4,12 @@
 
 struct daemon;
 
-/* The supervisor has died: there has to be another, or nobody would be there when we die. Says when, in
- * daemon::supervisor_ns: at once, but for one that does not live long. */
+/* Handles the death of the supervisor, without which nothing would restart this server. Stores in daemon::supervisor_ns
+ * when to start a new supervisor: at once, or with exponential backoff if the last replacement lived for ten seconds or
+ * less. */
 void supervisor_lost(struct daemon *daemon);
 
-/* Starts another. */
+/* Starts a new supervisor in place of the dead one. If that fails, schedules another attempt. */
 void supervisor_replace(struct daemon *daemon);
 
 #endif

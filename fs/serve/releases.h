@@ -18,16 +18,17 @@ struct handle;
  * is deferred until release_apply(). `handle` is NULL if the file is unknown. */
 void release_add(struct daemon *daemon, struct fuse_req *req, struct handle *handle);
 
-/* Returns true if the close of a hold is deferred, and the current batch has no answer that a process waits for. */
+/* Returns true if the close of a hold has been deferred and may stay so, because the current batch has no reply to send
+ * yet. */
 bool release_can_wait(const struct daemon *daemon);
 
 /* Applies the deferred close of a hold, if there is one. `opener` is the id of a thread that has sent an open since that
  * close, or 0. */
 void release_apply(struct daemon *daemon, int32_t opener);
 
-/* Replies to the closes that release_add() has queued. Call it in each turn of the loop. The closes must be in the log by
- * then, since the kernel does not resend a request that was answered. In a cluster only a close with an outcome waits for
- * its commit, because the next server ends a hold that no process has. */
+/* Replies to the closes that release_add() has queued. Call it in each turn of the server's loop, after the closes are
+ * logged, since the kernel does not resend an answered request. In a cluster, only a close that reports a job's outcome
+ * waits for its commit. Any other close is safe to lose, since the next server ends a hold that no process has open. */
 void releases_reply(struct daemon *daemon);
 
 #endif

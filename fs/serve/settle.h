@@ -1,4 +1,4 @@
-/* The end of a batch of requests. */
+/* Finishes a batch of FUSE requests: logs their events and sends the replies. */
 #ifndef FS_SETTLE_H
 #define FS_SETTLE_H
 

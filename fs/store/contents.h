@@ -1,8 +1,9 @@
-/* The contents of the files in run/ and files/. Each file has its contents in the folder "contents" of the state
- * directory, under its number. The log decides which of them are valid, and how long they are. An empty file has nothing
- * there.
+/* Stores the contents of the files in run/ and files/. Each file's contents lie in the folder "contents" of the state
+ * directory, named by the file's number. An empty file has no entry there. The log decides which entries are valid, and
+ * how long they are.
  *
- * A symbolic link is stored as one: most file systems keep the target with the name, so it is synced with the log. */
+ * A symbolic link is stored as a real symbolic link. Most file systems keep a link's target with its name, so the
+ * target is synced along with the log. */
 #ifndef FS_CONTENTS_H
 #define FS_CONTENTS_H
 

@@ -1,5 +1,5 @@
-/* The checksum that the log has of a file's contents, see contents.h. It is a hash with a key that only this state
- * directory has, because a plain hash would reveal a short secret. */
+/* Computes the checksum of a file's contents that goes into the log, see contents.h. The hash uses a key that only this
+ * state directory has, because a plain hash would let the log's readers guess a short secret. */
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>

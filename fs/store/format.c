@@ -1,4 +1,5 @@
-/* See format.h. As in recovery, the log's format is that of the newest file that begins with an intact line. */
+/* Checks the log's format, see format.h. The format is taken from the newest log file that begins with an intact line,
+ * just as when the log is recovered. */
 #include "format.h"
 
 #include <errno.h>

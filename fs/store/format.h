@@ -5,8 +5,8 @@
 
 #include <stdbool.h>
 
-/* Whether this program reads the format of the log in the directory `dir`, whose path is for the message. Changes
- * nothing there. Returns false after a message. */
+/* Returns true if this program can read the format of the log in the directory `dir`. Otherwise prints a message that
+ * names `path`, and returns false. Changes nothing in the directory. */
 bool format_check(int dir, const char *path);
 
 #endif

@@ -1,4 +1,4 @@
-/* Which machine a user's state directory belongs to, since several machines may share a home.
+/* Marks a user's state directory with the machine that it belongs to, since several machines may share a home.
  *
  * The file "machine" has one line: "1 KEY BOOT local|shared HOST". KEY is a hash of /etc/machine-id, or else of the host name.
  * BOOT is the kernel's boot id. Root's directories have no mark. */

@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Begins the name of its socket; the device of its mount follows. */
+/* The start of the name of a daemon's control socket in the state directory. The mount's device number follows. */
 #define OCCUPANT_SOCKET "upgrade."
 
 /* Writes into the locked file `lock` that this process serves the mount at `mountpoint`. */
@@ -20,8 +20,9 @@ int64_t occupant_last(const char *path, char mountpoint[PATH_MAX]);
 /* Returns true if another process of this machine is seen to have the lock file of `dir` open. */
 bool occupant_is_here(int dir);
 
-/* Says why the state directory `dir` cannot be used for a mount at `mountpoint`, and what to do. Only a second
- * mount is told to take another state directory: with two of them, one mount point would be two lock services. */
+/* Reports that another daemon uses the state directory `dir`, whose path is `path`, and says what to do. It suggests
+ * another state directory only if that daemon serves a different mount point, since one mount point must not have two
+ * sets of locks. */
 void occupant_refuse(int dir, const char *path, const char *mountpoint);
 
 #endif

@@ -1,4 +1,4 @@
-/* The options of mount(8), fuse(8) and fstab(5) that are not Lokt's own. */
+/* Decides whether to pass on, ignore or refuse each general mount option of mount(8), fuse(8) and fstab(5). */
 #ifndef FS_FOREIGN_H
 #define FS_FOREIGN_H
 

@@ -1,4 +1,4 @@
-/* The table of mount options. An option is one row, which gives its parser, its default and its line in --help. */
+/* Declares the table of mount options. Each row gives one option's parser, its default and its line in --help. */
 #ifndef FS_OPTION_DEF_H
 #define FS_OPTION_DEF_H
 

@@ -8,12 +8,13 @@
 
 #include "options.h"
 
-/* Looks into the other directories that have served the mount point, and changes nothing there. Returns false, after a
- * message, if one of them may still have locks. Warns if there is one without. A dead mount must be cleared first. */
+/* Checks the other state directories that have served this mount point, without changing them. Returns false after a
+ * message if one may still have locks. If they have no locks, it only warns. The caller must first unmount any dead
+ * mount there. */
 bool predecessor_check(const struct options *options);
 
-/* Warns if this machine takes over a shared state directory, or starts a new one beside that of another machine. The caller
- * has the directory's lock. */
+/* Warns if another machine used this state directory last, or if the directory is new and another machine has its own
+ * for the same mount point. Both happen when machines share a home. The caller has the directory's lock. */
 void predecessor_machines_warn(const struct options *options);
 
 #endif

@@ -1,5 +1,5 @@
-/* See progress.h. The note's text is "SEQ HASH END TOKENS TIME STATE". If the note is in a file, a NUL and the mount
- * point follow. */
+/* Reads and writes the note of how far the log has come, see progress.h. The note's text is "SEQ HASH END TOKENS TIME
+ * STATE". If the note is a file, a NUL and the mount point follow. */
 #include "progress.h"
 
 #include <dirent.h>

@@ -1,8 +1,8 @@
-/* How far the log of a mount point had come when its daemon last started or stopped. This note lies outside the state
- * directory, so it remains when that is emptied or replaced.
+/* Keeps a note of how far a mount point's log had come when its daemon last started or stopped. The note lies outside
+ * the state directory, so it survives if that directory is emptied or replaced.
  *
- * Like the note of served.h, it is an extended attribute of the directory below the mount. Where that cannot be written or
- * would not survive a reboot, a file in the default directory has it. Neither is synced. */
+ * The note is an extended attribute of the directory that the mount covers. If that cannot be written or would not
+ * survive a reboot, the note is a file in the default state directory. Neither is synced. */
 #ifndef FS_PROGRESS_H
 #define FS_PROGRESS_H
 

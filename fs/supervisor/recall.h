@@ -1,5 +1,6 @@
-/* The options with which a mount point was last served, for lokt mount. They are a line in the file "options" of the state
- * directory, as -o takes them. It has absolute paths, and lacks state= and restored. */
+/* Saves the options with which a mount point was last served, so that `lokt mount` can use them again. They are one
+ * line in the file "options" of the state directory, in the syntax of -o. The line has absolute paths, and leaves out
+ * the options `state` and `restored`. */
 #ifndef FS_RECALL_H
 #define FS_RECALL_H
 

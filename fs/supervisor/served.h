@@ -1,11 +1,11 @@
-/* Notes and finds the state directories that have served a mount point.
+/* Records and finds the state directories that have served a mount point.
  *
- * The note is an extended attribute of the directory that the mount covers. So every user and every spelling of the path
- * finds the note, and it disappears with the mount point.
+ * The record is an extended attribute of the directory that the mount covers. So every user and every spelling of the
+ * path finds the record, and it disappears with the mount point.
  *
- * The lock file of a state directory also names its mount point (occupant.h). So the default state directories, and the
- * state directories inside them such as the systemd unit's, are found without a note. Where the attribute cannot be
- * written or would not survive a reboot, a link in the default directory adds a state directory to that search. */
+ * State directories are also found by a search of the default state directories and their subfolders, since each names
+ * its mount point in its lock file (occupant.h). If the attribute cannot be written or would not survive a reboot, a
+ * symbolic link in the default state directory adds a directory to that search. */
 #ifndef FS_SERVED_H
 #define FS_SERVED_H
 
@@ -15,60 +15,68 @@
 #include "fs/store/machine_mark.h"
 #include "options.h"
 
-#define SERVED_NAME 32 /* room for the name of a note in the default directory */
+#define SERVED_NAME 32 /* the size of a file name that served_name() writes */
 
 /* A state directory that has served the mount point. */
 struct served {
 	char state[PATH_MAX];
-	char cluster[CLUSTER_NAME_MAX + 1]; /* by the note; "": none, or not known */
-	const char *unit; /* the instance of loktfs@ that uses it for this mount point; or NULL */
+	/* The cluster that the state directory served, according to the mount point's extended attribute; "" if none or
+	 * not known. */
+	char cluster[CLUSTER_NAME_MAX + 1];
+	/* The instance of the systemd unit loktfs@ that uses this state directory for the mount point, or NULL. */
+	const char *unit;
 	enum mark_match match;
 	struct machine_mark mark;
 };
 
-/* Notes that the state directory of `options` serves its mount point, and warns if there is no place for the note. `below`
- * is the directory below the mount, or -1. */
+/* Records, for later mounts, that the state directory in `options` serves the mount point. Warns if that cannot be
+ * recorded. `below` is a descriptor of the directory that the mount covers, or -1. */
 void served_note(const struct options *options, int below);
 
-/* The same for a supervisor that takes over a mount. It does not warn, since an earlier one may have written the note. */
+/* Records which state directory serves the mount point, for a supervisor that takes over a running mount. Unlike
+ * served_note() it does not warn of a failure, since an earlier supervisor may have made the record. */
 void served_note_covered(const struct options *options, int below);
 
-/* Returns true if the attribute names the directory of `options`, for a single host. Nothing may be mounted there. */
+/* Returns true if the mount point's extended attribute says that the state directory in `options` served it last, as a
+ * single host. Call it only while nothing is mounted there. */
 bool served_by_own(const struct options *options);
 
-/* Calls `visit` for each directory that may have served the mount point since that of `options` did, perhaps twice. That
- * directory itself is among them only if it served a cluster. Nothing may be mounted there. Returns false as soon as
- * `visit` does. */
+/* Calls `visit` for each state directory that may have served the mount point more recently than options->state. It
+ * visits options->state too if that served a cluster, and may visit a directory twice. Stops and returns false if
+ * `visit` returns false. Call it only while nothing is mounted there. */
 bool served_each(const struct options *options,
 	bool (*visit)(const struct options *options, const struct served *served));
 
-/* Returns the directory that served the mount point last on this machine, which may be that of `options`. If there is none,
- * it returns the last uncertain one, else another machine's, else NULL. */
+/* Returns the state directory that served the mount point last, which may be options->state, or NULL if there is none.
+ * With a shared home it prefers this machine's directories, then those whose machine is uncertain, then those of other
+ * machines. */
 const struct served *served_last(const struct options *options);
 
-/* Returns the instance of loktfs@ that mounts at `mountpoint` with this directory, or NULL. systemd.unit(5) has the rules
- * by which an instance names a path. */
+/* Returns the name of the instance of the systemd unit loktfs@ that mounts at `mountpoint` with the state directory
+ * `state`, or NULL. The name is the mount point, escaped as in systemd.unit(5). */
 const char *served_unit(const char *state, const char *mountpoint);
 
-/* Opens the directory that the mount covers. Returns -1 if it cannot be reached, as for every user but root. */
+/* Opens the directory that the mount at `mountpoint` hides. Returns its descriptor, or -1 on failure. Only root can do
+ * this. */
 int served_below(const char *mountpoint);
 
-/* Closes `below`, and returns a descriptor of that directory which keeps no mount busy. Returns -1 for every user but root. */
+/* Reopens the directory `below` in such a way that the new descriptor does not prevent any unmount, and closes `below`.
+ * Returns the new descriptor, or -1 on failure. Only root can do this. */
 int served_detach(int below);
 
 /* Returns true if two paths lead to one directory. Does not wait for a file system that is mounted at either. */
 bool served_same_place(const char *one, const char *other);
 
-/* Writes the path by which names and notes know a mount point. It is the resolved one, except that ~/.local/mnt stays in it
- * if that is a link. So a mount keeps its state when the folder and the link replace each other. Returns true if the path
- * lies in ~/.local/mnt of an ordinary user. */
+/* Writes the path under which a mount point is recorded, so that a later mount finds its state directory. This is
+ * `mountpoint`, which is already resolved, except that a symbolic link at ~/.local/mnt is put back into the path.
+ * Returns true if the mount point lies in ~/.local/mnt of a user other than root. */
 bool served_path(const char *mountpoint, char path[PATH_MAX]);
 
-/* Returns true if the mount point may lose its attributes while the state directory stays: on a tmpfs, in ~/.local/mnt,
- * or where another machine writes them. */
+/* Returns true if the mount point's extended attributes may be lost while the state directory survives. That is so on a
+ * tmpfs, in ~/.local/mnt, and on a network file system. */
 bool served_is_volatile(const struct options *options, int below);
 
-/* Writes the name of a note in the default directory: `prefix` and a hash of `path`. */
+/* Writes a file name that consists of `prefix` and a hash of `path`, for use in the default state directory. */
 void served_name(char name[SERVED_NAME], const char *prefix, const char *path);
 
 #endif

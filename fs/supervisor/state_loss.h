@@ -1,5 +1,5 @@
-/* The check of a single host's state directory against what the mount point remembers of it. If its log is gone or is
- * another one, locks that were held are free, and tokens would repeat. */
+/* Detects that a single host's log was deleted or replaced since the last mount, by comparing it with a note kept at
+ * the mount point. After such a loss, locks that were held are free, and tokens could repeat. */
 #ifndef FS_STATE_LOSS_H
 #define FS_STATE_LOSS_H
 

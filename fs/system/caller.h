@@ -1,4 +1,4 @@
-/* Facts about a thread that waits for a reply, which its request does not have. */
+/* Finds out facts about the thread that sent a FUSE request, which the request itself does not carry. */
 #ifndef FS_CALLER_H
 #define FS_CALLER_H
 

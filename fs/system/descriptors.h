@@ -1,5 +1,5 @@
-/* Lists the files that a process has open on some file systems. Only /proc is asked, never those file systems: they
- * may be dead, or ours. */
+/* Lists the files that a process has open on given file systems. It reads only /proc. A request to those file systems
+ * could hang, since they may be dead or be this server's own mount. */
 #ifndef FS_DESCRIPTORS_H
 #define FS_DESCRIPTORS_H
 

@@ -1,4 +1,5 @@
-/* See fuser.h. Files are looked at through /proc, and no file system is asked anything: it may be dead. */
+/* Finds the processes that use a file system, see fuser.h. It reads only /proc, since a request to a dead file system
+ * could hang. */
 #include "fuser.h"
 
 #include <dirent.h>

@@ -1,5 +1,5 @@
-/* Which processes use a file system, as fuser(1) tells it. It is for messages: a process that opens or closes files
- * meanwhile may be missed. fd_scan.h finds descriptors that must not be missed. */
+/* Finds the processes that use a file system, as fuser(1) does. The result is good only for messages, since a process
+ * that opens or closes files meanwhile may be missed. Use fd_scan.h where no descriptor may be missed. */
 #ifndef FS_FUSER_H
 #define FS_FUSER_H
 

@@ -1,4 +1,5 @@
-/* See inspect.h. One inspector serves all calls. If it blocks, it is abandoned and ends when its call returns. */
+/* Examines other processes in a helper thread, see inspect.h. One thread serves all calls. A thread that blocks is
+ * abandoned, and exits once it is unblocked. */
 #include "inspect.h"
 
 #include <assert.h>

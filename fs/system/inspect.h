@@ -15,15 +15,17 @@
 
 #define INSPECT_DATA_MAX 4096
 
-/* Works on a copy of the caller's data, and may append a longer result to `more`. It can outlive the call of
- * inspect(), so it must touch nothing else, and the data must have no pointer to the caller's memory. */
+/* A function that inspect() runs in another thread to examine a process. `data` is a copy of the caller's data, and a
+ * longer result may be appended to `more`. The function may still run after inspect() has returned, so it must not
+ * touch the caller's memory, even through a pointer in `data`. */
 typedef void inspection(void *data, struct text *more);
 
-/* Runs an inspection of the process `pid`, and copies `size` bytes of `data` to it and back. The caller owns `*more`
- * afterwards; it may pass NULL if the inspection appends nothing. An inspection may call this function itself.
+/* Runs `work` in another thread to examine the process `pid`. `work` gets a copy of the `size` bytes at `data`, which
+ * is copied back afterwards. `*more` receives the text that `work` appends, and the caller frees it; `more` may be NULL
+ * if there is none. `work` may itself call inspect().
  *
- * Returns false, with errno set, if there is no result. EBUSY means that the process blocks the inspection, as it can
- * during execve(2). Finding that out takes 50 ms. Further calls fail at once, until the process moves on. */
+ * Returns false, with errno set, if there is no result. EBUSY means that the process has blocked `work` for 50 ms, as
+ * it can during execve(2). Further calls then fail at once, until the process moves on. */
 bool inspect(int32_t pid, inspection *work, void *data, size_t size, struct text *more);
 
 #endif

@@ -1,6 +1,6 @@
-/* Sessions of libfuse, used in the same way from 3.10 to 3.18. libfuse mounts, decodes requests and encodes replies.
- * The server reads the requests and replies to INIT itself (wire.h), so what the kernel agrees on does not depend on the
- * version of the library. */
+/* Sets up libfuse's connection to the kernel, in the same way for libfuse 3.10 to 3.18. libfuse mounts, decodes
+ * requests and encodes replies. The server itself reads the requests and replies to INIT (wire.h), so the features
+ * agreed with the kernel do not depend on the library's version. */
 #ifndef FS_LIBFUSE_H
 #define FS_LIBFUSE_H
 

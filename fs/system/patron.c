@@ -1,4 +1,4 @@
-/* Finds the process for which a helper creates a lock file. See proc.h. */
+/* Finds the process on whose behalf a short-lived program, such as mkdir(1), creates a lock file. See proc.h. */
 #include <stdio.h>
 #include <string.h>
 

@@ -1,5 +1,6 @@
-/* A process that looks one path up whenever the server asks. The server must not use its own mount, not even in a thread:
- * after a crash that thread would wait for its reply, and the next server would wait for the thread's end. */
+/* Runs the prober, a helper process that looks up a path in the mount whenever the server asks. The server must not use
+ * its own mount, not even in a thread. After a crash that thread would wait for its reply, and the next server would
+ * wait for the thread to end. */
 #ifndef FS_PROBER_H
 #define FS_PROBER_H
 

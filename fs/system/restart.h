@@ -2,8 +2,8 @@
 #ifndef FS_RESTART_H
 #define FS_RESTART_H
 
-/* Something cannot be had, says errno: memory, or a descriptor. It is never taken for gone. Ends this server; the next one
- * tries again. */
+/* Logs errno and exits, so that a new server can try again. Call it when the server lacks the memory or a descriptor to
+ * keep track of a holder, waiter or open file, which must not be mistaken for gone. */
 _Noreturn void server_restart(void);
 
 #endif

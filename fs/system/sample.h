@@ -1,4 +1,4 @@
-/* The first few of many, as a message names them: "a, b and 3 more". */
+/* Collects the first few items of a long list, and formats them for a message as "a, b and 3 more". */
 #ifndef FS_SAMPLE_H
 #define FS_SAMPLE_H
 

@@ -1,4 +1,4 @@
-/* Work that may take long, and for which the server's one thread must not wait. */
+/* Runs slow work in detached threads, so that the server's main thread does not wait for it. */
 #ifndef FS_THREAD_H
 #define FS_THREAD_H
 

@@ -5,9 +5,9 @@
 
 #include "daemon.h"
 
-/* Returns the owner label for a request for a lease: the one in the spec, or else the user's name. If the user already
- * has a lease on these names under a former name or under its uid, returns that lease's label instead of the name. The
- * text is valid as long as a result of user_name(). */
+/* Returns the owner label for a request for a lease: the label in `spec`, or else the user's name. If the user already
+ * has this lease under a former user name or its numeric uid, that label is used in place of the name. The string is
+ * valid as long as a result of user_name(). */
 const char *lease_label(const struct daemon *daemon, const struct spec *spec, uint32_t uid);
 
 #endif

@@ -1,4 +1,5 @@
-/* The last refusal of each thread, for the file "why": shells report only an errno, and some not even that. */
+/* Remembers the last refused request of each thread, so that the file "why" can explain it. Shells report only an
+ * errno, and some not even that. */
 #ifndef FS_REFUSAL_H
 #define FS_REFUSAL_H
 
@@ -7,14 +8,15 @@
 #include "fs/system/fuse.h"
 
 #define SAID_MAX 160 /* the most bytes that are kept of the text of a refused write */
-#define KIN 4        /* generations that are kept: a process, its parent, … */
+/* How many processes are remembered of a request's sender: the process itself, its parent, and so on. */
+#define KIN 4
 
 enum deed {
 	DEED_OPEN, /* an open, a look-up or a create */
 	DEED_WRITE,
 	DEED_REMOVE,
 	DEED_CHANGE, /* mkdir(2), rename(2), chmod(2) and the like */
-	DEED_LOCK,   /* flock(2) or fcntl(2) */
+	DEED_LOCK,   /* a flock(2) or fcntl(2) call that locks or unlocks */
 	/* fcntl(2) on a byte range, where the mount or the cluster has no range locks. */
 	DEED_LOCK_PART,
 	DEED_LOCK_MORE, /* fcntl(2) by a lock owner whose earlier lock on the file is lost */
@@ -23,51 +25,59 @@ enum deed {
 #define DIR_FILES 0 /* the value of asked::dir for a file in run/ or files/ */
 #define DIR_DECLARED (INODE_FIRST - 1)
 
-/* What a request asked for. */
+/* What a refused request had asked for, and what was in its way. It is the argument of refuse(). */
 struct asked {
 	enum deed deed;
-	/* The folder of the request: INODE_ROOT, another fixed inode such as INODE_LOCKS, DIR_FILES or DIR_DECLARED. */
+	/* The folder that the request was about. This is its inode number, such as INODE_ROOT or INODE_LOCKS, or else
+	 * DIR_FILES or DIR_DECLARED. */
 	uint32_t dir;
 	/* The file's name in `dir`, or its path for DIR_FILES and DIR_DECLARED; NULL for the folder itself. */
 	const char *name;
-	const char *said;  /* what was written, up to SAID_MAX bytes; NULL: unknown */
-	size_t size;       /* number of bytes that were written */
-	uint64_t since_ns; /* when the wait began (CLOCK_MONOTONIC); 0: it did not wait */
-	bool lost;         /* a lock that was lost with the session is in the way */
-	/* If `lost` is set: the pid that still relies on the lost lock; 0 if not known. */
+	/* The text of a refused write, up to SAID_MAX bytes; NULL if not known. */
+	const char *said;
+	size_t size; /* the length of the refused write, in bytes */
+	/* When the request began to wait (CLOCK_MONOTONIC); 0 if it did not wait. */
+	uint64_t since_ns;
+	/* True if the request conflicts with a lock that was lost with the host's session. */
+	bool lost;
+	/* If `lost` is set: the pid of the process that has not given up its lost lock yet; 0 if not known. */
 	int32_t lost_by;
-	const struct record *blocker; /* the hold on a file that is in the way; NULL: not known */
-	/* The bytes of `blocker` that are in the way. If a limit refused the request, the bytes that it asked for. */
+	/* The flock(2) or fcntl(2) lock that conflicts with the request; NULL if not known. */
+	const struct record *blocker;
+	/* The byte range of `blocker` that conflicts with the request. If the request exceeded a limit, the range that
+	 * it asked for. */
 	struct range range;
 };
 
 /* The sender of a request. */
 struct asker {
-	struct process_id kin[KIN]; /* the process and its ancestors; {0} where not known */
+	/* The sender's process, then its parent and further ancestors; {0} where not known. */
+	struct process_id kin[KIN];
 	int32_t tid;
 	uint32_t uid;
 	/* When the request was noted, on CLOCK_MONOTONIC; 0 if this entry is free. */
 	uint64_t at_ns;
 };
 
-/* A refused request, as it is kept for the file "why". Its texts may be truncated. `said` has the text of a write. After
- * EDEADLK it has the cycle of waiters instead, and after EOPNOTSUPP the name of a host that is too old. */
+/* A refused request, as it is kept for the file "why". `name` and `said` may be truncated. `said` is usually the text
+ * of a refused write. With EDEADLK it is the cycle of waiters, and with EOPNOTSUPP the name of a host that is too old. */
 struct refusal {
 	struct asker by;
 	uint64_t waited_ms;
 	/* The host's backend, whose backend::words explain the refusal. */
 	const struct backend *backend;
-	int error;     /* an errno */
-	int log_error; /* EIO: why the log could not be written; 0: not known */
-	/* A lock that was lost with the session was in the way. The pid `lost_by` still relied on that lock; 0 if not
-	 * known. */
+	int error; /* an errno */
+	/* If `error` is EIO: the errno with which writing the log failed; 0 if not known. */
+	int log_error;
+	/* `lost` is true if the request conflicted with a lock that was lost with the host's session. `lost_by` is then
+	 * the pid of that lock's holder, or 0 if not known. */
 	bool lost;
 	int32_t lost_by;
 	enum deed deed;
 	uint32_t dir;
 	size_t name_len; /* the length of `name` before it was truncated */
 	struct obstacle obstacle;
-	/* The locked bytes that were in the way, or the bytes that a limit refused. */
+	/* The byte range of the conflicting lock. If the request exceeded a limit, the range that it asked for. */
 	struct range range;
 	char name[SPEC_MAX + 1], said[SAID_MAX];
 };
@@ -86,19 +96,18 @@ void refuse_inode(fuse_req_t req, int error, enum deed deed, uint64_t inode);
  * not show in "why". */
 void refusal_forget(fuse_req_t req);
 
-/* Notes that the sender of `req` has made a newer request, which may succeed or may fail in the kernel. An earlier
- * refusal is then not mistaken for the answer to that request. `name` is the name that a look-up asks for, and NULL for
- * other requests. Costs nothing if there is no recent refusal. */
+/* Records that the sender of `req` has made a new request, so that "why" does not present an earlier refusal as the
+ * answer to it. For a look-up, `name` is the name asked for; otherwise it is NULL. Costs nothing if there is no recent
+ * refusal. */
 void refusal_outdate(fuse_req_t req, const char *name);
 
-/* Returns true if the sender of `req`, or a related process as in refusal_find(), has made another request since
- * `refusal`. */
+/* Returns true if the sender of `req` has made another request since `refusal`. Requests by its ancestors and their
+ * children count too, as in refusal_find(). */
 bool refusal_is_outdated(fuse_req_t req, const struct refusal *refusal);
 
-/* Returns the last refusal that concerns the sender of `req`. That is the refusal of its own thread, or else that of the
- * nearest process among itself and its ancestors. Within the sender's session (getsid(2)), refusals of those processes'
- * children count too: in a shell, `rm` is refused and `cat` reads why. Returns NULL if the same user has had no such
- * refusal within ten minutes. */
+/* Returns the refusal that "why" should explain to the sender of `req`: the last one of its thread, or else of its
+ * process or nearest ancestor. Their children in the same terminal session (getsid(2)) count too, so that `cat why` can
+ * explain a failed `rm`. Returns NULL if this user has had no such refusal within ten minutes. */
 const struct refusal *refusal_find(fuse_req_t req);
 
 #endif

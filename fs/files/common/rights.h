@@ -1,4 +1,5 @@
-/* What the caller of a request may do with declared names. Only this host can look up the caller's groups. */
+/* Checks whether the files in declared/ allow the sender of a request to use a lock name. The check is made on the
+ * sender's host, since only that host can look up the sender's Unix groups. */
 #ifndef FS_RIGHTS_H
 #define FS_RIGHTS_H
 
@@ -10,11 +11,12 @@
  * if a Unix group had to be looked up. The engine needs both to refuse the request. */
 void rights_note(const struct daemon *daemon, fuse_req_t req, const char *names, struct actor *who);
 
-/* Returns true if a declaration keeps the caller from one of these names. */
+/* Returns true if a file in declared/ forbids the sender of `req` to take one of these lock names. */
 bool rights_lack(const struct daemon *daemon, fuse_req_t req, const char *names);
 
-/* Calls rights_note() for the names of a spec. If the spec has `ignore`, also sets who->privileged and who->group, from
- * which the engine decides whether the sender may bypass a freeze. */
+/* Fills in `who` with the sender's rights to the lock names in `spec`, as rights_note() does. If the spec has the
+ * option `ignore`, also sets who->privileged and who->group, from which the engine decides whether the sender may
+ * bypass a freeze. */
 void rights_ask(
 	const struct daemon *daemon, fuse_req_t req, const struct spec *spec, struct actor *who);
 
@@ -27,12 +29,12 @@ struct group_note rights_to_freeze(const struct daemon *daemon, fuse_req_t req, 
  * `claim`, and the request must then fail with EACCES. */
 bool rights_return(struct daemon *daemon, fuse_req_t req, const struct spec *spec, uint64_t claim);
 
-/* Returns true if an entry in the carry's table of open files is only a note by rights_return(). Such an entry has the
- * token of a grant that the previous server was withdrawing when it crashed. */
+/* Returns true if this entry in the carry's table of open files is no open file, but a marker left by rights_return().
+ * The marker has the token of a grant that the previous server was withdrawing when it crashed. */
 bool rights_is_return(const struct carry_file *file);
 
-/* Returns true if declared/ has any file. If it has none, a caller can skip rights_return(), and need not parse the spec
- * again. */
+/* Returns true if declared/ has any file. Otherwise no name is restricted, so the caller can skip rights_return() and
+ * the parsing of its spec. */
 bool rights_matter(const struct daemon *daemon);
 
 #endif

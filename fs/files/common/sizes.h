@@ -1,4 +1,5 @@
-/* The sizes of the files whose text is generated when they are opened: status, metrics, leases and freezes.
+/* Gives the kernel the sizes of the files whose text is generated when they are opened: status, metrics, leases and
+ * freezes.
  *
  * For sendfile(2), splice(2) and mmap(2) the kernel reads through its page cache, and stops at the inode's size as it
  * knows it. So every look-up of such a file returns a new inode, and the open gives the kernel the size of the text. An
@@ -15,16 +16,19 @@
 struct daemon;
 struct handle;
 
-/* Counts an open file with a text of `len` bytes, and tells the kernel its size if it is the only one of its inode.
- * Call it before the reply to the open: no read can be under way then, which the kernel would wait for. */
+/* Registers the open of a generated file whose text has `len` bytes. If the inode has no other open, tells the kernel
+ * that size. Call it before the reply to the open, because later the kernel could block the server until a pending read
+ * ends. */
 void size_opened(struct daemon *daemon, const struct handle *handle, uint64_t len);
 
-/* Counts a file that was open before the restart. Its text was made anew, or will be. */
+/* Registers a generated file that was already open before the server restarted. `len` is the length of its text, which
+ * the new server generates again. */
 void size_revived(struct daemon *daemon, const struct handle *handle, uint64_t len);
 
 void size_closed(struct daemon *daemon, const struct handle *handle);
 
-/* Returns false if the kernel reads for its cache and must not have this text. */
+/* Returns true if this read of a generated file may be served. read(2) always may. A read that fills the page cache may
+ * only if it uses the open whose size the kernel was given. */
 bool size_allows(
 	const struct daemon *daemon, const struct handle *handle, const struct fuse_file_info *fi);
 

@@ -1,4 +1,5 @@
-/* A request in the queue of a lock: what the next server needs to give it the same place. See carry_wait and carry_pause. */
+/* Records each waiting request in the carry, so that the next server can give it the same place in the lock's queue.
+ * See carry_wait and carry_pause. */
 #ifndef FS_WAIT_H
 #define FS_WAIT_H
 

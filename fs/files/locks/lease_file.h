@@ -1,4 +1,4 @@
-/* An open of a lease: a request until the engine has answered, and a handle after that. */
+/* Represents an open of a file in leases/, both while the open waits for the engine's answer and afterwards. */
 #ifndef FS_LEASE_FILE_H
 #define FS_LEASE_FILE_H
 
@@ -18,23 +18,25 @@ struct lease_file {
 	uint64_t unique; /* FUSE id of the kernel's open request */
 	/* Id of the claim that the open asks for, or that a write renews; 0 if the opener may not renew the lease. */
 	uint64_t id;
-	/* The file's inode; 0 for a create, whose reply must also have the new entry. */
+	/* The file's inode number. It is 0 if the request is a FUSE CREATE, whose reply must also have the new
+	 * directory entry. */
 	uint64_t inode;
 	uint32_t wait;   /* index of the open's carry_wait, if the open may wait; otherwise 0 */
 	unsigned writes; /* number of renewals by write(2) that the engine has not answered yet */
-	/* This open takes or took the lease, so a refused write gives the lease back. */
+	/* True if this open takes the lease or has taken it. A refused write to the file then releases the lease again. */
 	bool taking;
-	/* The spec has `reenter`, and the opener already had the lease when the engine was asked. */
+	/* True if the spec has the option `reenter`, and the opener already had the lease before this open. */
 	bool reenters;
 	bool readable;
-	struct text line; /* what a reader sees: the lease as it was at the open */
-	char text[];      /* the file's name */
+	/* The text that a read returns, which describes the lease as it was at the open. */
+	struct text line;
+	char text[]; /* the file's name */
 };
 
-/* Creates the file for an open of this name. Returns NULL if there is no memory. */
+/* Allocates the state for an open of leases/`text`. Returns NULL if there is no memory. */
 struct lease_file *lease_file_create(const char *text, uint64_t inode);
 
-/* Frees a file that the kernel has not been given. */
+/* Frees the memory of a lease_file. The lease itself is not released. */
 void lease_file_free(struct lease_file *file);
 
 /* Writes into lease_file::line the text that a read returns. With `own` the text shows the opener's own lease, and is
@@ -42,11 +44,11 @@ void lease_file_free(struct lease_file *file);
  * memory. */
 bool lease_show(const struct daemon *daemon, struct lease_file *file, bool own);
 
-/* Ends the lease if this file has taken it. */
+/* Releases the lease if this open of the file has taken it. Otherwise does nothing. */
 void lease_give_back(struct daemon *daemon, const struct lease_file *file);
 
-/* Sets the spec, the request and the sender of an event about a lease. The sender's owner label comes from lease_label().
- * Returns the sender's process, which the caller passes to process_put() after the step. */
+/* Fills in event::spec, event::request and event::who for a request about a lease. Returns the sender's process. The
+ * caller releases it with process_put() once the engine has handled the event. */
 struct process *lease_actor(struct event *event, const struct spec *spec, struct request *request);
 
 #endif

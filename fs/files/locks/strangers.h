@@ -9,8 +9,8 @@
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/request.h"
 
-/* Notes a request that is sent to the engine although its user lacks the right. The engine may still queue it, for example
- * after a restart. */
+/* Notes that a request goes to the engine although declared/ denies its user the lock name. The engine may still queue
+ * the request, for example after a restart, so strangers_check() must look at it later. */
 void stranger_note(struct daemon *daemon, struct request *request);
 
 /* Returns when strangers_check() is due (CLOCK_MONOTONIC, ns), or NEVER. */

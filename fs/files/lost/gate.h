@@ -1,9 +1,11 @@
-/* Keeps opens of locks/ and requests for leases from passing a lost hold (lost_hold.h). A try fails, and a waiter is parked.
+/* Holds back opens of locks/ and requests for leases that conflict with a hold which was lost with the host's session
+ * (lost_hold.h). A request that may not wait fails. Any other is parked: it waits on this host, outside the engine's
+ * queues.
  *
  * A request with `latest` is also parked while its host cannot commit, and fails if that lasts.
  *
- * The gate looks at a request before the engine does, and again at its grant: a try can outlast its session, and only the grant
- * has the numbers of slots. On a single host it passes each request on. */
+ * Each request is checked before it goes to the engine, and again at its grant. The session may have ended in between,
+ * and only the grant says which slots the request gets. On a single host every request passes. */
 #ifndef FS_GATE_H
 #define FS_GATE_H
 

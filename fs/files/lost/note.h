@@ -1,5 +1,5 @@
-/* Locks that were lost with the host's session. The cluster forgets such a lock, but its process may still work under it. So the
- * host grants no conflicting lock to another local process until the holder gives it up.
+/* Tracks the locks that were lost when the host's session ended. The cluster forgets such a lock, but its holder may
+ * still be working. So the host grants no conflicting lock to another local process until the holder gives the lock up.
  *
  * The host keeps a note of each lock that it grants. A lock is lost if its note is from an earlier session. Notes are entries in the
  * carry's table of open files, so they outlive the server. A single host has no sessions and keeps no notes. */

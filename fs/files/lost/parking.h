@@ -1,5 +1,6 @@
-/* Waiters that are parked on their host, while a lost lock is in their way (note.h) or the host has no session. A parked waiter is
- * in no queue of the engine, so it holds up no other host. The end of a session parks all its waiters. */
+/* Parks waiters: keeps them on their host, outside the engine's queues, so that they hold up no other host. A waiter is
+ * parked while its host has no session, or while a lock that was lost with a session is in its way (note.h). When a
+ * session ends, all its waiters are parked. */
 #ifndef FS_PARKING_H
 #define FS_PARKING_H
 

@@ -1,7 +1,7 @@
-/* flock(2), fcntl(2) and lockf(3) on the files of the mount. core/rules/file_lock.h has the rules.
+/* Handles flock(2), fcntl(2) and lockf(3) on the files of the mount. core/rules/file_lock.h has the rules.
  *
- * The log names the open file and the lock owner of each lock. So a request that is handled again after a crash finds its
- * own hold, and needs no saved reply (carry/promise.h). */
+ * The log names the open file and the lock owner of each lock. So a request that is handled again after a crash finds
+ * its own hold, and needs no promise (carry/promise.h). */
 #ifndef FS_FILE_LOCK_H
 #define FS_FILE_LOCK_H
 
@@ -11,59 +11,70 @@
 #include "fs/files/common/refusal.h"
 #include "part.h"
 
-/* A call that locks or unlocks. */
+/* The arguments of a flock(2) or fcntl(2) call that locks or unlocks a file. */
 struct lock_call {
 	uint64_t inode;
-	uint64_t fh;    /* the kernel's number for the open file */
-	uint64_t owner; /* as locker::owner */
+	uint64_t fh; /* the FUSE file handle of the open file */
+	/* For fcntl(2): the kernel's id of the lock's owner, which is a process or an open file. */
+	uint64_t owner;
 	enum hold_kind kind;
 	int type;          /* F_RDLCK, F_WRLCK or F_UNLCK */
-	bool waits;        /* it may wait */
-	struct range part; /* its bytes; `type` has the mode */
+	bool waits;        /* true if the call blocks until the lock is free */
+	struct range part; /* the byte range to lock or unlock */
 };
 
-/* Handle a call, and F_GETLK. Each replies once, now or later. */
+/* file_lock_set() handles a flock(2) or fcntl(2) call that locks or unlocks, and file_lock_get() handles F_GETLK. Each
+ * replies once, now or later. */
 void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call *call);
 void file_lock_get(struct daemon *daemon, fuse_req_t req, const struct lock_call *call);
 
-/* Ends the lock of an owner on the bytes of a call. Replies once that is logged, unless `req` is NULL. */
+/* Unlocks the byte range in `call` for the call's lock owner. Replies to `req`, unless it is NULL, once the unlock is
+ * logged. */
 void file_lock_unset(struct daemon *daemon, fuse_req_t req, const struct lock_call *call,
 	struct carry_file *file);
 
-/* Ends the fcntl(2) locks of an owner that closes a descriptor. Replies once they are logged, unless `req` is NULL. */
+/* Ends the fcntl(2) locks that the lock owner `owner` has on a file, because it closes a descriptor of that file.
+ * Replies to `req`, unless it is NULL, once the unlock is logged. */
 void file_lock_flush(struct daemon *daemon, fuse_req_t req, uint64_t inode, uint64_t owner);
 
 /* Ends all locks that were taken through an open file. */
 void file_lock_release(struct daemon *daemon, struct carry_file *file);
 
-/* Returns what identifies the locks through an open file, without an owner. */
+/* Returns the key by which the engine identifies the locks taken through an open file. Its field `owner` is left 0. */
 struct locker locker_of(const struct daemon *daemon, const struct carry_file *file);
 
-/* Fills in what a call asks the engine for. */
+/* Translates a flock(2) or fcntl(2) call into the spec of a lock request for the engine. */
 void lock_spec(const struct daemon *daemon, const struct lock_call *call, struct spec *spec);
 
-/* Returns the event of a call without its kind, and marks the open file as one that may have locks. */
+/* Builds the engine's event for a flock(2) or fcntl(2) call. The caller must set event::kind. Also marks the open file
+ * as one that may have locks. */
 struct event lock_event(
 	const struct daemon *daemon, const struct lock_call *call, struct carry_file *file);
 
-/* Returns carry_file::session, after clearing it if the file's locks have ended within that session. */
+/* Returns the number of the cluster session that granted an open file's locks, or 0. If that is the present session and
+ * the locks have all ended, first resets carry_file::session to 0. */
 uint32_t lock_session(const struct daemon *daemon, struct carry_file *file);
 
-/* Replies with an errno, and keeps the reason for the file "why". */
+/* Fails a request that concerns a lock on the file `inode` with the errno `error`, and remembers the refusal for the
+ * file "why". */
 void lock_refuse(struct daemon *daemon, fuse_req_t req, int error, enum deed deed, uint64_t inode);
 
-/* Does the same for a call that has failed with `err`, and notes the lock that is in its way. */
+/* Fails a flock(2) or fcntl(2) call with the errno for `err`. Remembers the refusal, and any lock that is in the way,
+ * for the file "why". */
 void call_refuse(struct daemon *daemon, fuse_req_t req, enum err err, const struct lock_call *call);
 
-/* Returns true after refusing a write through an open file whose lock is lost. In a cluster the log decides that, so this only
- * notes in host::call which session the write relies on. A file that was opened after its removal has no log. */
+/* Refuses a write with EIO if the lock of its open file is lost, and then returns true. In a cluster that check is made
+ * when the write is committed, so this function only stores the lock's session in host::call. The exception is a file
+ * that was opened after its removal, whose writes are never committed. */
 bool file_lock_fences(struct daemon *daemon, fuse_req_t req, const struct handle *handle);
 
-/* After a restart: adopt the locks of an open file, and keep the place of an interrupted waiter. */
+/* After a restart of the server, file_lock_revive() takes over the locks of an open file, and file_lock_repause()
+ * restores an interrupted waiter's place in the queue. */
 void file_lock_revive(struct daemon *daemon, struct carry_file *file);
 void file_lock_repause(struct daemon *daemon, const struct carry_pause *pause);
 
-/* Finds the holders that file_lock_revive() has missed, because the cluster's state was not loaded yet. */
+/* Finds the process that holds each locked open file, once a restarted server has loaded the cluster's state.
+ * file_lock_revive() may have run too early to find it. */
 void file_locks_rewatch(struct daemon *daemon);
 
 #endif

@@ -1,4 +1,5 @@
-/* A request for a lock on a file, from its arrival to its reply. In a cluster it may be parked, see lost/parking.h. */
+/* Handles a flock(2) or fcntl(2) request for a lock, from its arrival to its reply. In a cluster the request may first
+ * have to wait on its host, see lost/parking.h. */
 #ifndef FS_LOCKING_H
 #define FS_LOCKING_H
 

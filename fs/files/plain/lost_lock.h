@@ -1,5 +1,5 @@
-/* The notes (lost/note.h) of locks on files in run/ and files/. A lost lock keeps other owners out until its holder unlocks or
- * closes the file. */
+/* Tracks the locks that this host has granted on files in run/ and files/ (see lost/note.h). If such a lock is lost
+ * with the host's session, it keeps other local lock owners out until its holder unlocks or closes the file. */
 #ifndef FS_LOST_LOCK_H
 #define FS_LOST_LOCK_H
 

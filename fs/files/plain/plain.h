@@ -1,5 +1,5 @@
-/* The files in run/ and files/, which behave as on a disk. core/state/node.h has their names and attributes, core/rules/change.h the
- * rules, and fs/store/contents.h their contents. */
+/* Serves the files in run/ and files/, which behave like ordinary files on a disk. core/state/node.h has their names
+ * and attributes, core/rules/change.h the rules for changing them, and fs/store/contents.h their contents. */
 #ifndef FS_PLAIN_H
 #define FS_PLAIN_H
 
@@ -12,8 +12,8 @@
 #include "fs/system/fuse.h"
 #include "fs/files/common/handle.h"
 
-/* The bit that marks the inode number of a file in run/, files/ or declared/. The bits below INODE_TYPE have the file's
- * node number, and the bits from INODE_TYPE on have its type. */
+/* This bit is set in the inode number of each file in run/, files/ or declared/. The lowest INODE_TYPE bits are the
+ * file's node::number, and the bits between are its type. */
 #define INODE_TREE (1ULL << 48)
 #define INODE_TYPE 44
 
@@ -24,20 +24,20 @@ static inline bool inode_is_node(uint64_t inode)
 
 uint64_t plain_inode(const struct node *node);
 
-/* Returns the number of the file that has this inode. */
+/* Returns the node::number of the file that has this inode number. */
 static inline uint64_t plain_number(uint64_t inode)
 {
 	return inode & ((1ULL << INODE_TYPE) - 1);
 }
 
-/* Returns the file with this inode, or NULL if it has left the engine. */
+/* Returns the file with this inode number, or NULL if the engine no longer has the file. */
 struct node *inode_node(const struct daemon *daemon, uint64_t inode);
 
 /* Returns the file with this inode, or NULL. Unlike inode_node(), also finds a removed file that is kept for the kernel,
  * see fs/engine/removed.h. */
 struct node *inode_known(const struct daemon *daemon, uint64_t inode);
 
-/* Returns run/, files/ or declared/ for its name in the root directory, or NULL for any other name. */
+/* If `name` is "run", "files" or "declared", returns that folder. Otherwise returns NULL. */
 struct node *plain_root(const struct daemon *daemon, const char *name);
 
 /* Returns the file with this name in a folder, or NULL. */
@@ -75,11 +75,13 @@ int plain_may_set(const struct daemon *daemon, fuse_req_t req, uint64_t inode, s
 void plain_refuse(
 	const struct daemon *daemon, fuse_req_t req, int err, uint64_t inode, const char *name);
 
-/* Checks the user's rights for a new file of this type, mode and size, and fills in the rest of the change. Returns 0 or an errno. */
+/* Prepares the `change` that creates `name` in a folder: checks the user's rights, and fills in the location, the Unix
+ * group and the process that the file is for. The caller has set the type, mode and size. Returns 0 or an errno. */
 int plain_prepare(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
 	struct change *change);
 
-/* Handlers of the kernel's requests. Each replies once. `opened`: the request is ftruncate(2). */
+/* The functions from here to plain_rename() handle the FUSE requests for run/ and files/. Each replies once.
+ * plain_setattr() gets the open file in `opened` if the request is ftruncate(2). */
 void plain_lookup(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name);
 void plain_access(struct daemon *daemon, fuse_req_t req, struct node *node, unsigned rights);
 void plain_getattr(struct daemon *daemon, fuse_req_t req, uint64_t inode);
@@ -99,7 +101,7 @@ void plain_remove(struct daemon *daemon, fuse_req_t req, uint64_t folder, const 
 void plain_rename(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
 	uint64_t to, const char *new_name, unsigned flags);
 
-/* The operations on open files in run/, files/ and declared/. */
+/* The functions from here to plain_fsync() handle open files in run/, files/ and declared/. */
 void plain_open(struct daemon *daemon, fuse_req_t req, uint64_t unique, uint64_t inode, int flags);
 void plain_create_open(struct daemon *daemon, fuse_req_t req, uint64_t folder, const char *name,
 	mode_t mode, int flags);
@@ -117,11 +119,11 @@ struct node *plain_removed(const struct handle *handle);
 void plain_reply_open(
 	struct daemon *daemon, fuse_req_t req, uint64_t unique, struct node *node, bool created);
 
-/* Counts the open handles of each file into node::opens, after the host has got a new engine. */
+/* Recounts how often each file is open (node::opens), after the engine was replaced by a newly loaded one. */
 void plain_recount(struct daemon *daemon);
 
-/* Recovers the writes that were made after the last lines of the log, and ends files that have no name and are not open.
- * `again`: the previous server crashed, but the machine did not. */
+/* At the server's start, recovers the writes to run/ and files/ that the log lacks, and deletes unlinked files that are
+ * no longer open. `again` is true if only the previous server crashed, not the machine. */
 void plain_recover(struct daemon *daemon, bool again);
 
 #endif

@@ -1,4 +1,4 @@
-/* The attributes of the files in run/ and files/, as stat(2), chmod(1), touch(1) and getfattr(1) use them. */
+/* Reads and sets the attributes of the files in run/ and files/, for stat(2), chmod(1), touch(1) and getfattr(1). */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>

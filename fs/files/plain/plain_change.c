@@ -1,4 +1,4 @@
-/* Creating, linking, renaming and removing in run/ and files/. */
+/* Creates, links, renames and removes files in run/ and files/. */
 #include <errno.h>
 #include <string.h>
 

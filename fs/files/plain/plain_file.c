@@ -1,4 +1,5 @@
-/* Open files in run/ and files/. On a single host all changes come through the kernel, so the pages that it caches stay valid. */
+/* Handles the open files in run/ and files/. On a single host all changes come through the kernel, so its page cache
+ * stays valid. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>

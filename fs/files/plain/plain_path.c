@@ -1,4 +1,5 @@
-/* The steps by which the kernel resolves a path in run/ and files/: it looks names up, and reads symbolic links. */
+/* Handles the requests by which the kernel resolves a path in run/ and files/: look-ups of names, and reads of symbolic
+ * links. */
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>

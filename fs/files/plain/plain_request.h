@@ -1,5 +1,5 @@
-/* The one path of all changes to run/ and files/. A request goes to the backend of its file, see fs/engine/files.h, and
- * gets its reply when that is done. The caller has checked the user's rights. */
+/* Carries out every request that changes run/ or files/. It passes the request to the code that stores the file
+ * (fs/engine/files.h), and replies when the change is done. The caller has checked the user's rights. */
 #ifndef FS_PLAIN_REQUEST_H
 #define FS_PLAIN_REQUEST_H
 

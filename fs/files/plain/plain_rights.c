@@ -1,5 +1,5 @@
-/* Permission checks for the files in run/ and files/, with the rules of a disk. The kernel could do them (the mount option
- * default_permissions), but then each open of a lock would cost three more requests. */
+/* Checks permissions on the files in run/ and files/, by the usual Unix rules. The kernel could do that (the mount
+ * option default_permissions), but then each open of a lock would cost three more requests. */
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/stat.h>

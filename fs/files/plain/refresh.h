@@ -11,18 +11,21 @@
 
 #include "plain.h"
 
-/* host::refreshed, see cluster_ops::refreshed. */
+/* Makes the kernel refresh the open files that other hosts have changed, and returns true once that is done. A grant is
+ * answered only then. cluster_ops::refreshed describes the arguments. */
 bool refresh_is_done(void *context, uint64_t edits, uint64_t *turn);
 
-/* Replies to a LOOKUP in the root if it is the prober's. Returns false for any other. */
+/* Replies to a LOOKUP in the mount's root if it comes from the helper process that refreshes stale files. Returns
+ * false, without a reply, for any other LOOKUP. */
 bool refresh_lookup(struct daemon *daemon, fuse_req_t req, const char *name);
 
-/* Returns the descriptor that is readable when refresh_continue() has a result to take, or -1. */
+/* Returns a descriptor to poll while a stale file is being refreshed, or else -1. When it is readable, call
+ * refresh_continue(). */
 int refresh_fd(const struct daemon *daemon);
 void refresh_continue(struct daemon *daemon);
 
-/* Returns when refresh_expire() is due (CLOCK_MONOTONIC), or NEVER. A prober that is stopped, or hangs on its way to the
- * mount, must not keep all grants of the host back. */
+/* Returns when the refresh of a stale file times out (CLOCK_MONOTONIC), or NEVER. Call refresh_expire() then, so that a
+ * stuck refresh does not delay all of this host's grants. */
 uint64_t refresh_deadline(const struct daemon *daemon);
 void refresh_expire(struct daemon *daemon);
 

@@ -32,28 +32,33 @@
  * from_within  the value of `within` before the last read */
 struct audit {
 	struct handle handle;
-	struct request request;   /* the open request, until it is answered */
-	struct carry_file filled; /* a copy of handle::file as of the open or the restart */
-	uint64_t unique;          /* FUSE id of the open request */
-	struct text missed;       /* the line that says what was missed, while it is being read */
+	struct request request; /* the open request, until it is answered */
+	/* The initial value of handle::file, from the open or from the last restart of the server. */
+	struct carry_file filled;
+	uint64_t unique; /* FUSE id of the open request */
+	/* The line that tells the reader how many log lines it has missed; empty once it has been read. */
+	struct text missed;
 	size_t missed_at;
-	/* The `seq` of the first log line after the gap that `missed` reports. */
+	/* The `seq` of the first log line after the lines that the reader has missed. */
 	uint64_t missed_seq;
-	/* The part of the log that is kept for this reader: the rest of its pass, or before the first pass the whole log
-	 * as of the open. */
+	/* The range of the log that stays readable for this reader even if it is deleted. It reaches from the reader's
+	 * position to where the reader will see the end of the file. */
 	struct pin pin;
-	/* The value of pin::to when the current pass began; 0 if the next read begins a pass. */
+	/* The end of the log (pin::to) when the reader began its current pass, which is one run of reads up to the end
+	 * of the file. It is 0 between passes. */
 	uint64_t goal;
-	unsigned ends; /* empty replies in a row */
-	/* The rest of a pass was deleted and the reader began a new pass, which it may do only once. */
+	unsigned ends; /* the number of consecutive reads that have returned end of file */
+	/* True once all the lines that this reader had left to read were deleted, and it was moved on to newer lines.
+	 * That is done only once. */
 	bool overrun;
 	bool impatient;     /* the reader opened `audit.jsonl` with O_NONBLOCK */
-	struct list polled; /* link in daemon::polled */
+	struct list polled; /* link in daemon::polled, the readers that wait in poll(2) */
 	struct fuse_pollhandle *poll;
 };
 
-/* Registers a new reader's pin with the journal. For `audit.jsonl` the pin keeps the present lines of the log readable.
- * With `follow`, for `audit`, it keeps none. Every reader must end with journal_unpin(). */
+/* Registers a new reader of the log with the journal. For a reader of `audit.jsonl`, the log's present lines then stay
+ * readable even if they are deleted. For a reader of `audit` (`follow` is true) they do not. The caller must later call
+ * journal_unpin(). */
 void audit_pin(struct daemon *daemon, struct audit *audit, bool follow);
 
 /* A request to read from the log. */
@@ -65,14 +70,15 @@ struct audit_ask {
 
 /* The result of a read. */
 struct audit_bytes {
-	const char *data; /* valid until the next read */
+	const char *data; /* the bytes that were read; valid until the next audit_fetch() */
 	ssize_t len;      /* number of bytes in `data`; -1 if the read failed */
 	bool at_end;      /* the read is at the end of the log, so the reply is empty */
-	bool stalled; /* in a cluster: the disk does not respond, and the reader has not moved */
+	/* True if a cluster host's disk did not respond. The reader's position is then unchanged. */
+	bool stalled;
 };
 
-/* Reads the log's bytes for a read request, and returns them for audit_reply(). The caller may leave that reply out if
- * the result has `at_end` or `stalled`. */
+/* Reads from the log what a read request asks for, and returns it for audit_reply(). If the result has `at_end` or
+ * `stalled` set, the caller need not call audit_reply(), and may let the request wait. */
 struct audit_bytes audit_fetch(
 	struct daemon *daemon, struct audit *audit, const struct audit_ask *ask);
 
@@ -80,7 +86,7 @@ struct audit_bytes audit_fetch(
 void audit_reply(
 	struct audit *audit, fuse_req_t req, const struct audit_ask *ask, struct audit_bytes bytes);
 
-/* Whether there is something to reply to a read at `offset` with. */
+/* Returns true if a read at `offset` would find data: log lines, or the notice that lines were missed. */
 bool audit_has(const struct daemon *daemon, const struct audit *audit, uint64_t offset);
 
 #endif

@@ -1,4 +1,4 @@
-/* The lost locks in a status. See lost/note.h. */
+/* Lists in a status file the locks that were lost with the host's session. See lost/note.h. */
 #ifndef FS_LOST_VIEW_H
 #define FS_LOST_VIEW_H
 

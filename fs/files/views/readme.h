@@ -1,4 +1,4 @@
-/* The file README in the root of the mount. */
+/* Declares the text of the file README in the root of the mount. */
 #ifndef FS_README_H
 #define FS_README_H
 

@@ -1,4 +1,4 @@
-/* The file "why": why its reader's last request was refused, in one line. */
+/* Generates the file "why", which explains in one line why its reader's last request was refused. */
 #ifndef FS_WHY_FILE_H
 #define FS_WHY_FILE_H
 

@@ -1,4 +1,4 @@
-/* The sentences of the file "why" for a name, an option or a written text that the mount does not accept. */
+/* Writes the explanations in the file "why" for a name, an option or a written text that the mount does not accept. */
 #ifndef FS_WHY_INVALID_H
 #define FS_WHY_INVALID_H
 

@@ -1,4 +1,4 @@
-/* The phrases of the file "why" that say who or what was in the way of a request. */
+/* Writes the phrases of the file "why" that say who or what was in the way of a request. */
 #ifndef FS_WHY_OBSTACLE_H
 #define FS_WHY_OBSTACLE_H
 

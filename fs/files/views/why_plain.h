@@ -1,4 +1,4 @@
-/* The words of the file "why" for refusals that only run/ and files/ have. */
+/* Writes the explanations in the file "why" for refusals that occur only in run/ and files/. */
 #ifndef FS_WHY_PLAIN_H
 #define FS_WHY_PLAIN_H
 

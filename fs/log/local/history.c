@@ -1,4 +1,4 @@
-/* Makes the log safe from a crash of the machine. See disk.h. */
+/* Syncs the log's files, so that they survive a crash of the machine. See disk.h. */
 #include <errno.h>
 #include <fcntl.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-/* Disk space that the log owns before it needs it.
+/* Allocates disk space for the log in advance, so that the log can continue on a full disk.
  *
  * A program that fills the disk takes every block that is freed, so the log never frees a block to ask for it again.
  *
@@ -18,18 +18,23 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* A file that reserves space for quarantining a torn end of the log. */
+/* The name of a file that reserves disk space, so that a half-written end of the log can be quarantined on a full disk. */
 #define RESERVE_ASIDE "reserve.0"
 
 struct disk;
 struct segment;
 
 struct reserve {
-	uint64_t margin;  /* bytes that the last file needs past its last line */
-	uint64_t room;    /* bytes from the start of the last file that are known to be allocated */
-	uint64_t each;    /* bytes that both reserve files are known to have, or 0 */
-	uint64_t dropped; /* bytes of history that this server has given up for lack of space */
-	uint64_t reused;  /* number of files that this server has overwritten to continue the log */
+	/* How many bytes must stay allocated past the end of the log's newest file. */
+	uint64_t margin;
+	/* How many bytes of the log's newest file are known to be allocated, counted from its start. */
+	uint64_t room;
+	/* The size that each of the two reserve files, which set space aside for the log, is known to have; 0 if not
+	 * known. */
+	uint64_t each;
+	/* Bytes of old log lines that this server has deleted for lack of space. */
+	uint64_t dropped;
+	uint64_t reused; /* number of files that this server has overwritten to continue the log */
 	/* Time of the last warning about a full disk, on CLOCK_MONOTONIC; 0 if there was none. */
 	uint64_t told_ns;
 };
@@ -40,12 +45,13 @@ static inline bool no_space(int err)
 	return err == ENOSPC || err == EDQUOT;
 }
 
-/* Chooses the margin for disk::dir, and forgets what was allocated. */
+/* Chooses how much space to allocate ahead of the log's end, from the size of the file system. Resets the record of
+ * what is already allocated. */
 void reserve_init(struct disk *disk);
 
-/* Allocates disk space for the reserve files, and then for the margin past the last line of the log file `fd`. That file
- * has `size` bytes of lines, of which its first line has `checkpoint`. `*room` is how many bytes of the file are
- * allocated, and is raised. Returns 0, or an errno for which no_space() is true. */
+/* Allocates disk space in advance: first for the reserve files, then past the end of the log file `fd`. `size` is the
+ * length of that file's lines, and `checkpoint` the length of its first line. `*room` is the number of bytes allocated
+ * to the file, and is updated. Returns 0, or an errno that means a full disk. */
 int reserve_extend(struct disk *disk, int fd, uint64_t size, uint64_t checkpoint, uint64_t *room);
 
 /* Allocates more space past the end of the log's last file, if less than reserve::margin is left. Returns 0, or an errno
@@ -57,22 +63,23 @@ int reserve_renew(struct disk *disk);
 int reserve_reuse(
 	struct disk *disk, const char *data, size_t len, const char **name, uint64_t *length);
 
-/* Gives up the oldest file of the log: renames it to `name`, or deletes it if that is NULL. There must be a newer one.
- * Returns 0 or an errno. */
+/* Removes the oldest file from the log, to gain disk space. Renames the file to `name`, or deletes it if `name` is
+ * NULL. The log must have a newer file. Returns 0 or an errno. */
 int reserve_take_oldest(struct disk *disk, const char *name);
 
-/* Turns a segment that has left the log's history into a reserve file, if the disk has no room to allocate that reserve
- * file. Returns true if it has taken the segment, and false if the reserve does not need it. */
+/* Reuses a segment that is being dropped from the log as a reserve file, if the disk is too full to allocate that
+ * reserve file. Returns true if it has taken the segment. */
 bool reserve_adopt(struct disk *disk, const struct segment *segment);
 
-/* Counts history that is given up for lack of space, and warns the operator once a minute. */
+/* Records that `dropped` bytes of old log lines were deleted for lack of space. Warns the operator at most once a
+ * minute. */
 void reserve_report(struct disk *disk, uint64_t dropped);
 
 /* Returns true if so little of the disk is free that the log should stop growing. */
 bool reserve_disk_is_low(const struct disk *disk);
 
-/* Returns true if the log's own files have room for a larger checkpoint, so that the engine's state may grow even on a
- * full disk. */
+/* Returns true if the log's existing files are long enough to store a larger checkpoint of the engine's state. That
+ * state may then grow even on a full disk. */
 bool reserve_fits_more(const struct disk *disk);
 
 #endif

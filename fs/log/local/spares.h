@@ -1,4 +1,4 @@
-/* Spares: files of the log that are deleted, but stay open because a reader has not finished them.
+/* Keeps deleted files of the log open until their readers have finished them. Such a file is called a spare.
  *
  * Locks matter more than readers, so spares are limited. Their bytes are at most twice disk::keep, or 8 MiB if that is
  * more. They use at most an eighth of the server's descriptors. The oldest spares are closed first, and all are closed
@@ -15,37 +15,42 @@
 
 #include "fs/store/segment.h"
 
-/* The part of the log that one reader still wants. */
+/* The range of log offsets that one reader still wants. A deleted file in that range stays open for the reader. */
 struct pin {
 	uint64_t from, to;
-	struct pin *next; /* spares::pins */
+	struct pin *next; /* the next pin in the list spares::pins */
 };
 
-/* Empty when it is all zeros. */
+/* The deleted log files that stay open for readers, and the ranges that those readers want. Initialize it with zeros. */
 struct spares {
 	struct pin *pins;
-	struct spare *files; /* the oldest first; owned */
+	struct spare *files; /* the deleted log files that are still open, oldest first; owned */
 	size_t count;
-	uint64_t size; /* bytes of all */
+	uint64_t size; /* the total size of `files`, in bytes */
 };
 
-/* Add a pin, and remove one. */
+/* spares_pin() registers a range of the log that a reader wants to stay readable. spares_unpin() removes the range
+ * again. */
 void spares_pin(struct spares *spares, struct pin *pin);
 void spares_unpin(struct spares *spares, struct pin *pin);
 
-/* Deletes a file in `dir`, and keeps it open if a pin wants it. */
+/* Deletes a segment of the log from `dir`. If a reader still wants its lines, keeps the file open, within limits that
+ * depend on `keep`. */
 void spares_delete(struct spares *spares, int dir, const struct segment *segment, uint64_t keep);
 
-/* Closes the files that no pin wants any more. */
+/* Closes the deleted log files that no reader wants any more. */
 void spares_sweep(struct spares *spares);
 
-/* Closes all files that are still kept. It uses no thread, since their space is needed now. */
+/* Closes all deleted log files that are still open. It does so at once, not in a thread, since their disk space is
+ * needed now. */
 void spares_clear(struct spares *spares);
 
-/* Returns the first offset from this one on that a spare has for a pin, or UINT64_MAX. */
+/* Returns the first log offset at or after `offset` that a reader with this `pin` can still read from a deleted file.
+ * Returns UINT64_MAX if there is none. */
 uint64_t spares_next(const struct spares *spares, const struct pin *pin, uint64_t offset);
 
-/* Reads at such an offset, up to the end of its file. Returns -1 if it cannot. */
+/* Reads the log at `offset` from a deleted but still open file, at most up to that file's end. Returns the number of
+ * bytes, or -1 if no such file has the offset or the read fails. */
 ssize_t spares_read(const struct spares *spares, uint64_t offset, char *data, size_t len);
 
 #endif
