@@ -1,4 +1,4 @@
-/* client.h in a build without libnghttp2. No client ever exists. */
+/* Provides stubs for client.h in a build without libnghttp2. In such a build, creating an etcd client always fails. */
 #include "client.h"
 
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* A member's address, and the IP addresses that its name resolves to. */
+/* Parses the address of an etcd server, and resolves its host name to IP addresses. */
 #ifndef FS_ADDRESS_H
 #define FS_ADDRESS_H
 

@@ -1,4 +1,4 @@
-/* See client.h. One epoll descriptor holds the members' sockets and a timer. */
+/* Implements the etcd client of client.h. One epoll descriptor watches the sockets to all etcd servers, and a timer. */
 #include <errno.h>
 #include <stdlib.h>
 #include <sys/epoll.h>

@@ -1,4 +1,5 @@
-/* The calls of etcd.h to a real etcd, by gRPC. It runs in its user's loop and never blocks. Every call has a deadline. */
+/* Declares the client that sends the calls of etcd.h to a real etcd over gRPC. The client runs in the caller's event
+ * loop and never blocks. Every call has a deadline. */
 #ifndef FS_CLIENT_H
 #define FS_CLIENT_H
 

@@ -1,4 +1,4 @@
-/* Why a call or a connection failed. */
+/* Declares the error codes and messages that say why a call or a connection to etcd failed. */
 #ifndef FS_FAILURE_H
 #define FS_FAILURE_H
 

@@ -1,4 +1,5 @@
-/* gRPC on one HTTP/2 connection. It only collects responses, so no user's code runs inside libnghttp2. */
+/* Runs gRPC calls over one HTTP/2 connection. Responses are queued for the caller to collect, so none of the caller's
+ * code runs inside a callback of libnghttp2. */
 #ifndef FS_GRPC_H
 #define FS_GRPC_H
 

@@ -1,7 +1,8 @@
-/* Decides which etcd cluster this host uses, by the cluster id in each reply. See member.h.
+/* Decides which etcd cluster is the right one, by the cluster id in each reply. See member.h.
  *
- * A member that has lost its data may come back as a cluster of its own, and would grant every lock again. So the given members
- * vote. If only one is given, the IP addresses of its name vote. A vote outlasts its connection. */
+ * An etcd server that has lost its data may come back as a new, empty cluster, which would grant every lock again. So
+ * the configured servers vote with their cluster ids. If only one is configured, each IP address of its name has a
+ * vote. A vote still counts after its connection has closed. */
 #include <inttypes.h>
 #include <netdb.h>
 

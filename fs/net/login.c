@@ -1,7 +1,8 @@
-/* Exchanges the etcd user's password for an authentication token. See member.h.
+/* Logs in to etcd, which exchanges the user's password for an authentication token. See member.h.
  *
- * Each login costs etcd a bcrypt hash, so the logins of all hosts at once can take longer than a session lasts. Therefore
- * a token is reused across connections and is kept in use, and failed logins back off. */
+ * Each login costs etcd a bcrypt hash, so if all hosts log in at once, their sessions may expire meanwhile. Therefore
+ * the client reuses a token across connections, uses it regularly so that it stays valid, and backs off after a failed
+ * login. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>

@@ -1,7 +1,8 @@
-/* Keeps a member connected. See member.h.
+/* Keeps the connection to one etcd server alive. See member.h.
  *
- * TCP notices neither a stopped process nor a healed partition in time. So a quiet connection is probed, and a silent one is
- * replaced. So is a connection that serves no calls, since a name or a load balancer may lead to another member next time. */
+ * TCP is too slow to notice that a server has hung, or that the network is back. So the client tests an idle
+ * connection, and reconnects if it gets no response. It also reconnects if the server fails to serve calls, since a DNS
+ * name or a load balancer may lead to a different server next time. */
 #include "member.h"
 
 #include <netdb.h>

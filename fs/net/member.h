@@ -1,4 +1,5 @@
-/* The client's state, for the files of this folder. Each member of etcd has its own connection, calls and token. */
+/* Declares the private state of the etcd client, which the files of this folder share. The client keeps a connection,
+ * pending calls and a login token for each etcd server (member). */
 #ifndef FS_MEMBER_H
 #define FS_MEMBER_H
 

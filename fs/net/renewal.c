@@ -1,8 +1,8 @@
-/* Notices renewed TLS certificates. See member.h.
+/* Detects that TLS certificates have been renewed. See member.h.
  *
- * Only a handshake shows the certificates, and a connection may outlast them. So a second connection makes a handshake
- * from time to time. The known dates of expiry change only if that handshake succeeds, since a warning must stay while
- * the new certificates do not work. */
+ * The client sees the certificates only in a handshake, and a connection can last longer than they do. So it opens a
+ * second connection from time to time. It updates the expiry dates only if that handshake succeeds, so that the warning
+ * about expiry stays if the new certificates do not work. */
 #include <time.h>
 
 #include "member.h"

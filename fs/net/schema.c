@@ -1,4 +1,5 @@
-/* See schema.h. The numbers are those of etcd's rpc.proto and kv.proto. */
+/* Encodes requests to etcd and decodes its responses. See schema.h. The field numbers are from etcd's rpc.proto and
+ * kv.proto. */
 #include "schema.h"
 
 #include <stdio.h>

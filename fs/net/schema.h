@@ -1,16 +1,17 @@
-/* The messages of etcd's API, versions 3.4 to 3.6. */
+/* Encodes and decodes the protobuf messages of etcd's API, versions 3.4 to 3.6. */
 #ifndef FS_SCHEMA_H
 #define FS_SCHEMA_H
 
 #include "etcd.h"
 #include "core/base/protobuf.h"
 
-/* A member's report on itself. */
+/* The status that an etcd server reports about itself. */
 struct etcd_status {
 	uint64_t id, cluster_id, leader, term, raft_index, db_bytes, used_bytes;
 	char version[32];
-	bool no_space, corrupt; /* alarms */
-	bool learner;           /* it has no vote, and serves no client */
+	bool no_space, corrupt; /* true if etcd has raised the alarm NOSPACE or CORRUPT */
+	/* True if the server is a Raft learner, which has no vote and serves no clients. */
+	bool learner;
 };
 
 /* schema_call() appends the protobuf request for `call` to `out`, and schema_login() the request for a login. Each
@@ -23,27 +24,28 @@ const char *schema_login(struct text *out, const char *user, const char *passwor
 uint64_t schema_cluster(struct pb message);
 uint64_t schema_member(struct pb message);
 
-/* Reads a response into `reply`. The events of a watch are left to schema_event(). */
+/* Decodes etcd's response to a call of this `kind` into `reply`. For the events of a watch, use schema_event(). */
 void schema_reply(struct pb message, enum etcd_kind kind, struct etcd_reply *reply);
 
-/* Reads the keys in the response to ETCD_LIST or ETCD_KEYS, and returns their number. */
+/* Decodes the keys in etcd's response to ETCD_LIST or ETCD_KEYS into `items`, and returns how many there are. */
 size_t schema_items(struct pb message, struct etcd_item items[ETCD_PAGE]);
 
-/* Takes the next event off a watch's response. Returns false if none is left. */
+/* Decodes the next event of a watch's response into `reply`, and advances `message` past it. Returns false if none is
+ * left. */
 bool schema_event(struct pb *message, struct etcd_reply *reply);
 
-/* Returns true if this response ends its watch, and writes why into `reason`. Stores etcd's oldest revision in `*oldest`
- * if a compaction ended the watch, and otherwise 0. */
+/* Returns true if `message` says that etcd has cancelled the watch, and then writes the cause into `reason`. Sets
+ * `*oldest` to etcd's oldest revision if the cause was a compaction, and otherwise to 0. */
 bool schema_cancelled(struct pb message, char *reason, size_t room, int64_t *oldest);
 
-/* Reads the response to ETCD_STATUS. */
+/* Decodes etcd's response to an ETCD_STATUS call. */
 struct etcd_status schema_status(struct pb message);
 
-/* Returns the token in the response to a login. */
+/* Returns the authentication token in etcd's response to a login. */
 struct pb schema_token(struct pb message);
 
-/* Returns INDEX, a position in etcd's log, from one of etcd's "simple" authentication tokens, which are LETTERS.INDEX.
- * Returns 0 for another kind of token, such as a JWT. */
+/* Parses one of etcd's "simple" authentication tokens, which have the form LETTERS.INDEX, and returns INDEX, a position
+ * in etcd's Raft log. Returns 0 for another kind of token, such as a JWT. */
 uint64_t schema_token_index(const char *token);
 
 #endif

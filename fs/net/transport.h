@@ -1,4 +1,4 @@
-/* A non-blocking TCP connection to a member, with or without TLS. */
+/* Provides a non-blocking TCP connection to an etcd server, with or without TLS. */
 #ifndef FS_TRANSPORT_H
 #define FS_TRANSPORT_H
 

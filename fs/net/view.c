@@ -1,4 +1,4 @@
-/* Asks each member for its status, and writes it for status.json. See member.h. */
+/* Asks each etcd server for its status, and formats the answers for status.json. See member.h. */
 #include <inttypes.h>
 
 #include "fs/system/clock.h"

@@ -1,9 +1,9 @@
 /* Decides by a vote which hosts are right if their audit logs differ after the same batches. See checks.h.
  *
  * A host votes with a batch, which carries the hash of its audit log. The minority leaves the cluster. Without a
- * majority, no host grants locks. The elders (the three oldest hosts) vote at once, and two hosts outvote a single one.
- * The other hosts vote one after another, and only while the vote is undecided. So one faulty host costs a few commits,
- * and faulty elders cannot drive the other hosts out. */
+ * majority, no host grants locks. The elders vote at once, and two hosts outvote a single one, so one faulty host costs
+ * only a few commits. While the vote is undecided, the other hosts vote in turn, so faulty elders cannot outvote them
+ * all. */
 #include <syslog.h>
 
 #include "fs/cluster/checks/state.h"

@@ -1,9 +1,8 @@
 /* Detects that etcd was restored from a backup. See state.h.
  *
- * When a host loads the state, it compares the replayed log with the last batch and the last audit line that it had seen
- * before. That is impossible if the load starts from a later checkpoint. The host then checks that the sessions and the
- * fencing tokens have not gone back. A host that has seen nothing newer than the backup can only notice that etcd has a
- * new cluster id. */
+ * When a host loads the cluster's state, it checks that the last batch and the last audit line that it saw are still
+ * there. If the load starts from a checkpoint after those, the host checks instead that no session or token has gone
+ * backwards. A host that has seen nothing newer than the backup can only notice that etcd has a new cluster id. */
 #include <syslog.h>
 
 #include "fs/cluster/checks/state.h"

@@ -1,8 +1,8 @@
-/* Detects a split brain: etcd's members have different logs. See checks.h.
+/* Detects a split brain, in which etcd's servers have different copies of the cluster's log. See checks.h.
  *
- * The sign is a batch whose sender has applied another log than this host. A restore explains one such batch of each session,
- * because a host sends the next batch only after the last one has come back. A second one proves a split. The hosts on each side
- * would grant the same lock, so a host that sees the proof stops granting. */
+ * The sign is a batch whose sender has applied different batches than this host. A restore of etcd can explain one such
+ * batch per session, since a host has only one batch in flight. A second one proves a split. Both sides could then
+ * grant the same lock, so a host that sees the proof stops granting. */
 #include <syslog.h>
 
 #include "fs/cluster/checks/state.h"

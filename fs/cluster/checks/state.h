@@ -1,22 +1,27 @@
-/* Private state of checks/, which detects that this host's log differs from that of etcd or of other hosts. */
+/* Declares the private state of checks/, which detects that this host's history differs from etcd's or another host's. */
 #ifndef FS_CLUSTER_CHECKS_STATE_H
 #define FS_CLUSTER_CHECKS_STATE_H
 
 #include "fs/cluster/checks/checks.h"
 #include "fs/cluster/session/session.h"
 
-#define CHAINS 1024 /* batches after which this host's chain is kept, to compare */
+/* Number of recent batches for which this host keeps its hashes, to compare them with those of other hosts. */
+#define CHAINS 1024
 
-/* This host's machine after one batch, as in a report. */
+/* This host's state after batch number `count`, kept to check other hosts' reports. `history` is the hash of all
+ * batches so far. `seq` and `h` are the number and the hash of the last audit line. */
 struct chain_note {
 	uint64_t count, history, seq, h;
 };
 
 struct checks {
-	struct chain_note chains[CHAINS];  /* by count, modulo CHAINS */
-	bool differs;                      /* see chains_differ() */
-	uint64_t disputed_ns;              /* when this host stopped granting for that */
-	ARRAY(struct session_id) suspects; /* each has sent a batch from another log */
+	/* This host's hashes after each recent batch, indexed by the batch number modulo CHAINS. */
+	struct chain_note chains[CHAINS];
+	bool differs; /* true if another live host's audit log differs from this host's */
+	/* When this host stopped granting locks because the hosts' audit logs differ. */
+	uint64_t disputed_ns;
+	/* The sessions that have sent a batch which does not fit this host's copy of the cluster's log. */
+	ARRAY(struct session_id) suspects;
 };
 
 #endif

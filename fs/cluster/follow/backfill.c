@@ -1,12 +1,13 @@
 /* Fetches the batches that a watch cannot deliver because etcd has compacted their revisions. See state.h.
  *
- * Each batch is also stored under a key of its own, its entry. The backfill reads the key "log" at the oldest revision
- * that etcd still has, and then the entries up to that revision, a page at a time. It applies no batch before it has all
- * entries. The first entry must be the last batch that this host has applied, and the number of entries must fit the
- * batch count of the key "log". Entries never change, so a compaction between two pages does no harm.
+ * Each batch is also stored under a key of its own, its entry, which survives a compaction. The backfill first reads
+ * the key "log" at etcd's oldest revision, to learn how many batches are missing. It then reads their entries, a page
+ * at a time. It applies them only once it has all, and only if they continue from this host's last batch. Entries never
+ * change, so a compaction between two pages does no harm.
  *
- * A checkpoint names the etcd revision that its writer saw. A fault of etcd may have shifted the revisions of this etcd
- * server, or those of a backup. A second attempt then finds the checkpoint's last batch by its hash alone. */
+ * After a load, the backfill starts at the etcd revision that the checkpoint names. A fault of etcd can shift the
+ * revisions of a server or a backup. So if that attempt fails, a second one searches for the checkpoint's last batch by
+ * its hash. */
 #include "fs/cluster/follow/state.h"
 
 #define FIRST_PAGE 16        /* entries */

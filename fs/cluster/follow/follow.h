@@ -1,4 +1,5 @@
-/* Reads the log: loads a checkpoint, watches for batches, and applies each exactly once. */
+/* Declares the interface of follow/, which reads the cluster's log from etcd. It loads a checkpoint, watches for later
+ * batches, and applies each batch exactly once. */
 #ifndef FS_CLUSTER_FOLLOW_FOLLOW_H
 #define FS_CLUSTER_FOLLOW_FOLLOW_H
 

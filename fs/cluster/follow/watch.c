@@ -1,8 +1,8 @@
-/* Watches etcd for the next batch, and checks a silent watch with a probe. See state.h.
+/* Watches etcd for new batches, and detects a watch that has stalled. See state.h.
  *
- * A watch starts at the last batch that was applied. If its first event is another batch, or if etcd has compacted that
- * revision, backfill.c takes over. A probe reads the log's key. The host sends one if the watch is silent while a batch is
- * expected or a process waits. */
+ * A new watch first delivers the last applied batch again. If it delivers a different batch, or etcd has compacted that
+ * revision, backfill.c fetches the missing batches. If the watch is silent while a batch is expected or a process
+ * waits, the host sends a probe to see whether the log has grown. */
 #include "fs/cluster/follow/state.h"
 
 #define BUSY_NS (1000 * MS)    /* a large event may stall for so long */

@@ -1,9 +1,8 @@
-/* A batch is one record of the cluster's log in etcd: a host's report on its own state, and the requests of its
- * processes. Every host applies every batch, and so computes the same state and the same audit log of grants and other
- * events.
+/* Declares the batch, which is one record of the cluster's log in etcd. A batch has a host's report on its own state,
+ * and the requests of that host's processes. Every host applies every batch, and so computes the same state and the
+ * same audit log.
  *
- * A session is one period of a host's membership in the cluster. The sender is the host that built the batch. A
- * checkpoint is a snapshot of the state. The rules version is the version of the cluster's protocol, see rules.h. */
+ * The sender is the host that built the batch. The rules version is the version of the cluster's protocol, see rules.h. */
 #ifndef FS_BATCH_H
 #define FS_BATCH_H
 

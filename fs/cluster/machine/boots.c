@@ -1,9 +1,9 @@
-/* Distinguishes a rebooted host from a clone, which is another computer with a copy of the host's state directory.
- * See machine.h.
+/* Tells a rebooted host from a clone, which is another computer with a copy of the host's state directory. See
+ * machine.h.
  *
- * In both cases a join has a known host id and a new boot id. Two boots of one computer never run at the same time. So if
- * each boot has seen a join of the other, one is a clone. It proves nothing if only one boot has seen the other's join,
- * since etcd may commit a batch after its sender has rebooted. */
+ * Both join with a known host id and a new boot id. But two boots of one computer never run at the same time. So if
+ * each of the two boots has applied a join of the other, one of them is a clone. One direction alone proves nothing,
+ * since etcd may commit a join after its sender has rebooted. */
 #include "machine.h"
 
 #define ID_FACTOR 0x9e3779b97f4a7c15 /* any large odd number */

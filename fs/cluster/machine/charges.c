@@ -1,8 +1,8 @@
 /* Decides which removed files count towards the limits on files and space. See machine.h.
  *
- * A removed file stays until each host has reported whether it has the file open, and a paused host does not report.
- * Meanwhile the file is "excused": it does not count, unless a host has reported it as open. Between two batches, the set
- * of excused files follows from the rest of the state, so checkpoints do not save it. */
+ * A removed file stays until each host has reported whether it has the file open, and a paused host can delay that.
+ * Meanwhile the file does not count (it is "excused"), unless a host has reported it as open. Checkpoints do not save
+ * which files are excused, since that can be computed from the rest of the state. */
 #include "core/state/node.h"
 #include "machine.h"
 

@@ -1,6 +1,8 @@
-/* Delete-pending files: removed files, and the files in run/ of a boot that has ended. See machine.h.
+/* Decides when a file that awaits deletion can finally go. Those are the unlinked files, and the files in run/ of a
+ * host that has rebooted, or that has the option `ephemeral` and has left. See machine.h.
  *
- * Opens are not logged. So a delete-pending file stays until each host has reported that it is not open there: rule "delete-pending". */
+ * The cluster's log does not record every open. So such a file stays until each host has reported that it does not have
+ * the file open. Rule "delete-pending". */
 #include "core/state/lock.h"
 #include "core/state/node.h"
 #include "machine.h"

@@ -1,4 +1,5 @@
-/* Applies one batch: its sender's report, its proposals, and the deadlines that its time has reached. See machine.h. */
+/* Applies one batch to the machine. It records the sender's report, runs the proposals, and then handles whatever has
+ * expired by the batch's time. See machine.h. */
 #include "machine.h"
 
 #include <stdlib.h>

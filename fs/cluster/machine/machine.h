@@ -1,15 +1,11 @@
-/* The replicated state machine: the lock engine, the sessions, file contents, the cluster's time and the audit log's hash.
+/* Declares the replicated state machine. It consists of the lock engine, the sessions, the contents of files, the
+ * cluster's time and the audit log's hash.
  *
- * The same batches produce the same state and the same audit lines on every host. Nothing in this folder reads a clock or
- * knows which host it runs on. A "count" or "batch number" is the position of a batch in the log, starting at 1.
+ * The same batches produce the same state and the same audit lines on every host, because nothing in this folder reads
+ * a clock or knows which host it runs on.
  *
- * A batch is one record of the log. Its proposals are requests, each numbered by a ticket. A claim is a hold, a lease or a
- * wait. A session is a host's membership in the cluster, and a card is the host's identity (struct host_card). A boot is one
- * run of a host's kernel, until it reboots. A beat is a keep-alive outside the log, and a beat scan reads all hosts' beats. A
- * restore resets etcd to a backup. The rules version is the version of the cluster's protocol, see rules.h.
- *
- * The cluster's time is a monotonic clock that only batches advance, so it stops during an outage. A checkpoint is a snapshot
- * of this state. A host's server is its Lokt process. An ephemeral host is one whose files in run/ are deleted when it leaves. */
+ * The cluster's time is a monotonic clock that only batches advance, so it stops during an outage. A batch number, or
+ * count, is the position of a batch in the cluster's log, starting at 1. A boot is one run of a host's kernel. */
 #ifndef FS_MACHINE_H
 #define FS_MACHINE_H
 
@@ -20,23 +16,24 @@
 #include "series.h"
 
 #define MS 1000000ULL /* nanoseconds in a millisecond */
-/* How far a host's estimate of the cluster's time may be ahead of a batch that starts a TTL, a cooldown or a timeout. Without
- * this limit, a host with a fast clock could make that period expire too early. See machine::anchor. */
+/* Keeps a host with a fast clock from ending a TTL, a cooldown or a timeout too early. Once a batch has started such a
+ * period, a host's estimate of the cluster's time may be at most this far past that batch's time. See machine::anchor. */
 #define AHEAD_NS (100 * MS)
-/* After joining, a host that has an audit log waits at most TTL / JOIN_SYNC_DIVISOR for other hosts to answer its join.
- * The cluster distrusts a joining host's wall clock for the same time, see session::doubt_ns. */
+/* A host that joins with an existing audit log waits at most TTL / JOIN_SYNC_DIVISOR for the other hosts to confirm
+ * that they have seen the join. The cluster ignores a joining host's wall clock for at most as long, see
+ * session::doubt_ns. */
 #define JOIN_SYNC_DIVISOR 20
-#define ELDERS 3             /* this many of the oldest hosts do the cluster's housekeeping */
-#define LEAD_MAX (1LL << 50) /* limit in ms on a wall clock's offset; prevents overflow */
+#define ELDERS 3 /* this many of the oldest hosts do the cluster's housekeeping */
+/* Largest difference in ms between a host's wall clock and the cluster's time. The limit prevents overflow. */
+#define LEAD_MAX (1LL << 50)
 
-/* Fencing tokens must keep rising after a restore of etcd, so each restore begins a new epoch: a range of EPOCH_TOKENS tokens.
- * machine::epoch packs two counters:
+/* machine::epoch packs two counters:
  *
- *	epoch % EPOCH_RESTORES   the number of restores
- *	epoch / EPOCH_RESTORES   the number of ranges to skip because a user has imported higher tokens
+ *	epoch % EPOCH_RESTORES   the number of restores of etcd
+ *	epoch / EPOCH_RESTORES   the number of token ranges to skip, because a user has imported high tokens
  *
- * After a restore, the first token is the sum of both counters times EPOCH_TOKENS, plus 1. Each host saves the epoch in its
- * state directory, so a restore loses neither counter. */
+ * After a restore, the first token is the sum of both counters times EPOCH_TOKENS, plus 1, so tokens keep rising. Each
+ * host saves the epoch in its state directory, so a restore loses neither counter. */
 #define EPOCH_RESTORES 65536
 #define EPOCH_TOKENS 1000000000000ULL /* tokens per epoch; more than a cluster ever grants in one */
 
@@ -44,25 +41,26 @@
 #define TOMBSTONES 1024
 #define BUCKETS 1024
 
-/* The keys by which a session can be looked up: its host number, its mount's id, or its host's id. */
+/* The keys by which a session can be looked up: session::number, the id of its mount, or the id of its host. */
 enum session_index { BY_NUMBER, BY_MOUNT, BY_HOST, SESSION_INDEXES };
 
-/* Finds sessions without a search of the whole session table. It has hash buckets for each lookup key, and a list of the live
- * sessions. Each value is a position in the table plus 1, or 0 for none. */
+/* An index of machine::sessions, with hash buckets for each lookup key and a list of the live sessions. Each value is a
+ * position in machine::sessions plus 1, or 0 for none. */
 struct table_index {
 	uint32_t newest[SESSION_INDEXES][BUCKETS];
 	uint32_t first_live, last_live;
 };
 
-/* A short record of a recently ended session that was removed from the table. It lets hosts reject a late copy of the
- * session's join, and detect a restore of etcd. Since rules version 2. */
+/* A short record that stays for a while after an ended session is removed from machine::sessions. Hosts use it to
+ * reject a delayed duplicate of the session's join, and to detect a restore of etcd. Exists since version 2 of the
+ * protocol. */
 struct tombstone {
 	struct session_id id;
 	uint64_t serial, joined, ended, ended_ns;
 };
 
-/* The result of a proposal. The session keeps it until its host reports the request as answered, so that a restarted server
- * can still answer. */
+/* The result of a proposal. It stays in the requester's session until that host reports having answered the request. So
+ * the host can still answer if its server restarts in between. */
 struct outcome {
 	uint64_t ticket;
 	uint64_t count; /* number of the batch that decided the proposal */
@@ -78,52 +76,62 @@ struct outcomes {
 /* The last beat of a session that this host has read from etcd. It shows that the session's host is alive even if that host
  * commits no batches. */
 struct beat {
-	/* The value of session::serial when this host read the beat. The beat is ignored once the session commits another
-	 * batch. */
+	/* Number of batches that the session had committed when this host read the beat. Once the session commits
+	 * another batch, the beat is outdated and ignored. */
 	uint64_t serial;
 	int64_t version;  /* etcd version of the beat's key; 0 if there is no beat */
 	uint64_t seen_ns; /* this host's CLOCK_BOOTTIME when it first read this beat */
-	uint64_t read;    /* number of this host's last beat scan that saw the session */
-	/* The sender has applied `applied` batches, and has answered all requests decided up to batch number `settled`. */
+	/* The sequence number of this host's last beat scan that saw the session. */
+	uint64_t read;
+	/* The progress that the beat reports. Its host has answered all requests that the first `settled` batches
+	 * decided, and has applied `applied` batches. */
 	uint64_t settled, applied;
 };
 
-/* Whether a session's keep-alives were overdue, according to the last beat scan in the log. Used only for the status. */
+/* Says whether a session's host was late with its signs of life, as last reported in a batch by a host that scans the
+ * beats. Used only for the status. */
 struct told {
-	/* When this host applied the batch that reported the scan, on CLOCK_BOOTTIME. 0 if no scan has been reported since
-	 * the session's own last batch. */
+	/* When this host applied the last batch with the results of a beat scan, on CLOCK_BOOTTIME. 0 if there has been
+	 * no such batch since the session's own last batch. */
 	uint64_t at_ns;
-	uint64_t overdue_ms; /* time since the session's last keep-alive; 0 if not overdue */
-	uint64_t applied;    /* number of batches that the overdue host had applied */
+	/* How long the session's host had been silent, or 0 if it was not late with its signs of life. */
+	uint64_t overdue_ms;
+	/* Number of batches that the host had applied when it was reported as late. */
+	uint64_t applied;
 };
 
 /* A host's membership in the cluster. An ended session stays in the table while a lease, a freeze or a file refers to it. */
 struct session {
 	struct session_id id;
-	uint32_t number; /* short id that names the host in claims and process ids */
+	uint32_t number; /* short id by which claims and process ids refer to the session's host */
 	struct host_card card;
-	struct report report; /* the host's clocks and log position in its last batch */
-	uint64_t serial;      /* batches the session has committed; its etcd key's version */
+	/* The clocks and log position that the host reported in its last batch. */
+	struct report report;
+	/* Number of batches that the session has committed. It equals the version of the session's key in etcd. */
+	uint64_t serial;
 	/* Batch numbers of the session's join, its last batch and its end. `ended` is 0 while the session is live. */
 	uint64_t joined, last, ended;
-	uint64_t last_ns;         /* the cluster's time at the session's last batch or its end */
-	int64_t wall_lead_ms;     /* the host's wall clock minus the cluster's time */
-	struct outcomes outcomes; /* results that the host may not have delivered, oldest first */
-	struct text pins;         /* numbers of the host's open files that await deletion */
-	/* Valid only while the table is pruned. `in_use` is true if other state, such as a lease or a file, refers to the
+	uint64_t last_ns;     /* the cluster's time at the session's last batch or its end */
+	int64_t wall_lead_ms; /* the host's wall clock minus the cluster's time */
+	/* Results of the host's requests that the host has not yet reported as answered, oldest first. */
+	struct outcomes outcomes;
+	/* The encoded numbers of the files that await deletion but are still open on the session's host. */
+	struct text pins;
+	/* Scratch flags of sessions_prune(). `in_use` is true if other state, such as a lease or a file, refers to the
 	 * session. `stays` is true if the session is to be kept. */
 	bool in_use, stays;
 	bool ephemeral; /* true if the host's files in run/ are deleted when it leaves */
-	/* The next older session in each hash bucket, and the next live session. Each is a table position plus 1, or 0. */
+	/* Links for the session index: the next older session in each hash bucket, and the next live session. Each is a
+	 * position in machine::sessions plus 1, or 0 for none. */
 	uint32_t older[SESSION_INDEXES], next_live;
 
-	/* The next three members serve to correct the wall time after an outage, see wall.c. Since rules version 2. */
-	/* Total length of the outages since the host last reported its wall clock. The cluster's time stopped during them, so
-	 * this amount was added to the offset of the host's wall clock. */
+	/* The next three members help to correct the cluster's time of day after an outage, see wall.c. They exist
+	 * since version 2 of the protocol. */
+	/* Total length of the outages since the host last reported its wall clock. The cluster's time stood still
+	 * during them, so this amount has been added to `wall_lead_ms`. */
 	int64_t shift_ms;
-	/* A joining host's wall clock may be wrong, so the cluster ignores that clock until another host has seen the join.
-	 * This is the deadline for that wait, in the cluster's time. The joining host's first batch after the deadline ends
-	 * the wait. 0 if the clock is already trusted. */
+	/* When to start trusting the wall clock of this newly joined host, in the cluster's time, if no other host has
+	 * seen the join by then. The host's next batch after that time ends the wait. 0 once the clock is trusted. */
 	uint64_t doubt_ns;
 	bool unlogged; /* true until the session's join is written to the audit log */
 
@@ -132,8 +140,8 @@ struct session {
 	uint64_t heard_ns; /* this host's CLOCK_BOOTTIME when it applied the session's last batch */
 	struct beat beat;
 	struct told told;
-	/* Detects diverging audit logs. `agrees` is the last batch number at which the log of the session's host matched this
-	 * host's. `differs` is the batch number since which the logs differ, or 0 if they match. */
+	/* Compares the audit log of the session's host with this host's. `agrees` is the last batch number at which the
+	 * two matched. `differs` is the batch number since which they differ, or 0 if they match. */
 	uint64_t agrees, differs;
 };
 
@@ -158,29 +166,29 @@ struct machine_listener {
 };
 
 struct machine {
-	struct engine *engine; /* freed by machine_destroy() */
+	struct engine *engine; /* the lock engine, which machine_destroy() frees */
 	struct chain chain;
 	uint64_t count;   /* number of batches applied; equals the version of the etcd key "log" */
 	int64_t revision; /* etcd revision of the last applied batch */
 	uint64_t last;    /* hash of the last applied batch */
 	uint64_t history; /* combined hash of all applied batches */
 	struct now now;   /* the cluster's time; `mono_ns` and `boot_ns` are always equal */
-	/* Number of the last batch that corrected the offsets of the hosts' wall clocks for an outage. */
+	/* Number of the last batch that corrected the cluster's time of day for an outage. */
 	uint64_t shifted;
-	/* The length of an outage is deducted from cooldowns that began before it. A cooldown is known to be that old if its
-	 * grant's token is below this value. */
+	/* A cooldown whose token is below this value began before any outage that is still to be reported. Only such
+	 * cooldowns are shortened by the length of an outage. */
 	uint64_t dated;
-	/* Keeps an outage that was not measured from shortening cooldowns that began after it. `count` is the number of
-	 * the last batch that may have followed such an outage, for example because a clock of its sender had jumped.
-	 * `dated` is machine::dated from before that batch. A host that has not reported since then may still report the
-	 * outage, and this older `dated` then decides which cooldowns are shortened. */
+	/* Keeps an outage that is reported late from shortening the cooldowns that began after it. `count` is the last
+	 * batch that may have followed an unmeasured outage. If a host that was silent since then reports an outage,
+	 * only the cooldowns with a token below `dated` are shortened. */
 	struct unmeasured {
 		uint64_t count, dated;
 	} unmeasured;
-	/* Rises with each restore of etcd. Fencing tokens then jump ahead, so that no grant repeats a token from before
-	 * the restore. An import can raise the epoch too, see EPOCH_RESTORES. */
+	/* Rises with each restore of etcd, and tokens then jump ahead so that no grant repeats an earlier token.
+	 * Importing locks with high tokens raises it too, see EPOCH_RESTORES. */
 	uint32_t epoch;
-	/* Nothing is granted until the cluster's time reaches this, since holders from before a restore may still run. */
+	/* After a restore of etcd, no lock is granted before this moment in the cluster's time, since earlier holders
+	 * may still be running. */
 	uint64_t quiet_ns;
 	bool configured;                /* true once any host has set the cluster's settings */
 	ARRAY(struct session) sessions; /* the session table, oldest first */
@@ -188,8 +196,9 @@ struct machine {
 	ARRAY(struct tombstone) tombstones;
 	bool joins_logged; /* true if all live sessions' joins are in the audit log; only a cache */
 	uint32_t last_number;
-	/* Number of the last batch that ended a session of which no record is left. A join from a host that had not applied
-	 * that batch is rejected, since it may be a late copy of that session's join. */
+	/* Number of the last batch that ended a session which the cluster has since forgotten. A join that was sent
+	 * before its host had applied this batch is rejected, since it could be a delayed duplicate of the forgotten
+	 * session's join. */
 	uint64_t forgotten;
 	ARRAY(struct recall) recalls;
 	/* Files awaiting deletion: unlinked files, and files in run/ of a host that rebooted or was ephemeral. Opens are not
@@ -199,20 +208,22 @@ struct machine {
 	struct {
 		uint64_t count, time_ns, work;
 		int64_t revision;
-	} checkpoint; /* the last checkpoint; `work` estimates the cost of replaying later batches */
+	} checkpoint; /* the last checkpoint; `work` is the cost of replaying the batches since */
 	struct series series;
-	/* The last batch that started a timed period: a TTL, a cooldown or a timeout. Another host whose clock is ahead could
-	 * advance the cluster's time and cut the period short. To prevent this, the other hosts set their estimate of the
-	 * cluster's time back to at most AHEAD_NS past the time of the last applied batch. */
+	/* The last batch that started a TTL, a cooldown or a timeout. A host with a fast clock could advance the
+	 * cluster's time and cut that period short. So after such a batch, each host limits its estimate of the
+	 * cluster's time to AHEAD_NS past the last applied batch. */
 	struct {
 		uint64_t count, time_ns;
-		/* Number of the one host that need not set its estimate back: the batch's sender. 0 if every host must. */
+		/* The host that sent the batch, which alone need not set its estimate of the cluster's time back. 0 if
+		 * all hosts must. */
 		uint32_t host;
 	} anchor;
 
 	/* Constants that are chosen when the cluster is created, and are the same on all hosts. */
-	char key[CHAIN_KEY];      /* key for the checksums of file contents */
-	uint64_t checkpoint_work; /* sets the interval between checkpoints, in bytes of log */
+	char key[CHAIN_KEY]; /* key for the checksums of file contents */
+	/* Base value, in bytes of log, from which the distance between checkpoints is computed. */
+	uint64_t checkpoint_work;
 
 	struct machine_listener listener;
 	struct effects *fx; /* owned buffer for the engine's output; empty between steps */
@@ -227,7 +238,8 @@ struct machine {
 #define sessions_all(each, machine)                                                                \
 	for (struct session *each = NULL; (each = session_next(machine, each));)
 
-/* Loops over the live and ended sessions whose host number, mount id or host id (chosen by `by`) is `key`, newest first. */
+/* Loops over the live and ended sessions that have `key`, newest first. `by` says whether `key` is a session's number,
+ * a mount's id or a host's id. */
 #define sessions_with(each, machine, by, key)                                                      \
 	for (struct session *each = NULL; (each = session_with(machine, by, key, each));)
 
@@ -244,8 +256,8 @@ struct session *machine_apply(
 
 /* step.c */
 
-/* Applies an event to the lock engine, and then any follow-up work that is due at once. Returns the event's result. The result
- * of a request for a lock or a lease is not returned, but stored in the requester's session and passed to the listener. */
+/* Applies an event to the lock engine, does any follow-up work that is due at once, and returns the event's result. A
+ * request for a lock or a lease gets its result through outcome_add() instead. */
 struct outcome machine_step(struct machine *machine, struct event *event);
 
 /* Adds a line about a host, such as its join, to the audit log. */
@@ -254,12 +266,13 @@ void machine_log(struct machine *machine, enum record_kind kind, uint32_t host, 
 /* Returns the token that the next grant will get. */
 uint64_t machine_next_token(const struct machine *machine);
 
-/* Delivers the result of the request `ticket` from the host with the number `host`. Passes the result to the listener, and
- * keeps it in the host's session for a restarted server. Does nothing if the session has ended. */
+/* Delivers `outcome`, the result of the request `ticket` of the host numbered `host`, to machine::listener. Also keeps
+ * it in that host's session, in case the host's server restarts before answering. Does nothing if the session has
+ * ended. */
 void outcome_add(struct machine *machine, uint32_t host, uint64_t ticket, struct outcome outcome);
 
-/* Records that the current batch starts a TTL, a cooldown or a timeout, so that a host whose clock is ahead cannot cut that
- * period short. `host` is the sender's number, which exempts the sender from setting its time back, or 0 to exempt no host. */
+/* Records that the current batch starts a TTL, a cooldown or a timeout. Hosts then set their estimate of the cluster's
+ * time back, so that a fast clock cannot cut that period short. `host` is the one host that need not do so, or 0. */
 void anchor_set(struct machine *machine, uint32_t host);
 
 /* Makes tokens and file numbers jump to the range for `epoch`, so that none from before a restore is used again. */
@@ -267,15 +280,16 @@ void machine_begin_epoch(struct machine *machine, uint32_t epoch);
 
 /* table.c */
 
-/* table_link() adds the newest session to the index. table_unlink() removes an ending session from the list of live ones. */
+/* table_link() adds a new session to the lookup index, machine::index. table_unlink() removes an ending session from
+ * that index's list of live sessions. */
 void table_link(struct machine *machine, struct session *session);
 void table_unlink(struct machine *machine, const struct session *session);
 
-/* Rebuilds the index. Call this after sessions have moved in the table or their keys have changed. */
+/* Rebuilds machine::index. Call this after sessions have moved within machine::sessions, or their ids have changed. */
 void table_index(struct machine *machine);
 
-/* Returns the next session older than `newer` whose host number, mount id or host id (chosen by `by`) is `key`, or NULL.
- * Includes ended sessions. Pass NULL as `newer` to get the newest. */
+/* Returns the next session that has `key` and is older than `newer`, or NULL. `by` says whether `key` is a session's
+ * number, a mount's id or a host's id. Includes ended sessions. Pass NULL as `newer` to get the newest. */
 struct session *session_with(const struct machine *machine, enum session_index by, uint64_t key,
 	const struct session *newer);
 
@@ -301,36 +315,37 @@ uint64_t longest_ttl_ns(const struct machine *machine);
 
 /* prune.c */
 
-/* Returns the cutoff for keeping only the GONE_KEPT most recently ended sessions: the number of the batch that ended the
- * earliest of them, or 0 if fewer have ended. If `superseded` is true, counts only sessions whose host has joined again.
- * Otherwise counts only the others. */
+/* Finds the GONE_KEPT sessions that ended most recently, and returns the batch number at which the first of them ended.
+ * Returns 0 if fewer have ended. Considers only superseded sessions if `superseded` is true, and otherwise only the
+ * rest. */
 uint64_t gone_horizon(const struct machine *machine, bool superseded);
 
-/* These limit the state's growth. sessions_prune() removes ended sessions that are no longer needed, and runs at a join.
- * tombstones_prune() removes the short records left of such sessions once they are too old or too many. */
+/* sessions_prune() removes the ended sessions that are no longer needed, and runs when a host joins. A removed session
+ * may leave a short record (struct tombstone). tombstones_prune() removes those records once they are too old or too
+ * many. */
 void sessions_prune(struct machine *machine);
 void tombstones_prune(struct machine *machine);
 
-/* Looks for a record that the session `id`, or a later session of the same mount, has ended and left the table. Returns the
- * record of the earliest such session, or NULL. */
+/* Returns the tombstone (the record of a removed session) of the session `id`. Failing that, returns the tombstone of
+ * the same mount's next later session that has one, or NULL. */
 const struct tombstone *tombstone_find(const struct machine *machine, struct session_id id);
 
-/* Counts the sessions, recently removed from the table, that joined before batch number `joined` and ended in or after batch
- * number `ended`. A joining host counts them among the hosts that have not responded to its join. */
+/* Counts the tombstones (records of removed sessions) whose session joined before batch number `joined` and ended in or
+ * after batch number `ended`. A joining host uses this to count the hosts that left without confirming its join. */
 unsigned tombstones_count(const struct machine *machine, uint64_t joined, uint64_t ended);
 
 /* roster.c */
 
-/* Returns true if a session is an elder: one of the ELDERS oldest live sessions whose host has no later session. Only elders
- * commit batches while idle. Under rules version 1 every live session is an elder. */
+/* Returns true if `session` is an elder: one of the ELDERS oldest live sessions that are not superseded. Only elders
+ * commit batches while idle. In version 1 of the protocol, every live session is an elder. */
 bool session_is_elder(const struct machine *machine, const struct session *session);
 
-/* Returns true if every host keeps its session alive with batches, so that none needs to send beats. That is so with at most
- * ELDERS live sessions, and always under rules version 1. */
+/* Returns true if all live sessions are elders, so that no host needs to send beats. That is so with at most ELDERS
+ * live sessions, and always in version 1 of the protocol. */
 bool sessions_are_elders(const struct machine *machine);
 
-/* Returns the number of the last batch whose grants the session's host may have passed on to its processes. No process knows
- * yet of a lease or a cooldown from a later batch, so such a grant is withdrawn if the session ends. */
+/* Returns the number of the last batch that the session's host has confirmed seeing. If the session ends, its leases
+ * and cooldowns from later batches are cancelled, because no process has learned of them. */
 uint64_t session_confirmed(const struct session *session);
 
 /* Begins a session for the host that sent the join `batch`. Returns NULL if the join is outdated or memory runs out. */
@@ -348,26 +363,26 @@ void rules_raise(struct machine *machine);
 
 /* wall.c */
 
-/* Updates session::wall_lead_ms, the offset of the sender's wall clock from the cluster's time. If the sender's clocks show
- * that the cluster's time stopped during an outage, adds the outage's length to the other sessions' offsets.
+/* Updates the sender's session::wall_lead_ms (its wall clock minus the cluster's time) from `batch`. If the sender's
+ * clocks show that there was an outage, adds the outage's length to the other sessions' wall_lead_ms.
  *
  * Call this before replacing session::report. `time_ns` is the cluster's time at which the batch was sent. `before` is
  * machine::now before the batch. */
 void wall_hear(struct machine *machine, struct session *sender, const struct batch *batch,
 	uint64_t time_ns, struct now before);
 
-/* Sets the cluster's wall time to the median of the hosts' wall clocks, so that one wrong clock is outvoted. First decides
- * whether the clocks of newly joined hosts count yet. Call this after wall_hear() and after replacing session::report, and
- * only from rules version 2 on. */
+/* Sets the cluster's time of day to the median of the hosts' wall clocks, so that one wrong clock is outvoted. First
+ * decides which newly joined hosts' clocks to trust. Call this after wall_hear() and after replacing session::report,
+ * and only from version 2 of the protocol on. */
 void wall_agree(struct machine *machine, struct session *sender, const struct batch *batch,
 	struct now before);
 
-/* Records in machine::unmeasured that the current batch may follow an outage whose length no host has measured. If a host
- * reports that outage later, cooldowns that begin from now on are not shortened by it. */
+/* Records that there may have been an outage of unknown length just before the current batch. If a host reports that
+ * outage later, its length is not deducted from the cooldowns that begin from now on. */
 void unmeasured_note(struct machine *machine);
 
-/* Estimates the cluster's current wall time between batches. `own` is this host's session, and `local` has this host's clocks.
- * The estimate may be too early if one of those clocks has jumped. */
+/* Estimates the cluster's time of day between batches, in ms. `own` is this host's session, and `local` has this host's
+ * clocks. The estimate may be behind if one of those clocks has jumped. */
 int64_t wall_estimate(const struct machine *machine, const struct session *own, struct now local);
 
 /* boots.c */
@@ -380,13 +395,13 @@ bool boot_is_live(const struct machine *machine, const struct host_card *card);
 /* Returns the new id that a host gets if it turns out to be a clone, with a copy of another host's state directory. */
 uint64_t clone_id(const struct host_card *card);
 
-/* Returns the host id that the host described by `card` must use. Normally that is `card->id`. Returns clone_id(card) if
- * the session table shows that the host was already given that id as a clone, and has not rebooted since. */
+/* Returns the host id to use for a host that joins with `card`. That is normally `card->id`. It is clone_id(card) if
+ * the cluster has already found, since the host last booted, that the host runs on a copy of another's state directory. */
 uint64_t boot_host_id(const struct machine *machine, const struct host_card *card);
 
-/* Returns true if the host `card` has booted with an outdated copy of a state directory: another mount has joined with the
- * same host id since the copy was made. The directory records the last mount that joined from it. `mount` is that mount's id,
- * and `count` is the number of batches it had applied before joining. */
+/* Returns true if the host `card` has booted from an outdated copy of a state directory. The sign is that another mount
+ * has joined with the same host id since the copy was made. `mount` and `count` are the directory's record of its last
+ * join: the mount's id, and the number of batches applied by then. */
 bool boot_is_copy(const struct machine *machine, const struct host_card *card, uint64_t mount,
 	uint64_t count);
 
@@ -412,23 +427,25 @@ struct outcome file_edit_apply(struct machine *machine, struct proposal *proposa
 /* Marks a file for deletion as of the current batch. Every host must then report anew whether it has the file open. */
 void delete_pending_mark(struct machine *machine, struct node *node);
 
-/* Cleans up after a reboot: marks for deletion the files in run/ that the joining host created in other boots. A file stays as
- * long as the boot that created it has a live session. */
+/* Marks for deletion the files in run/ that the joining host created before it rebooted. Such a file still stays for as
+ * long as a session from that earlier boot is live. */
 void delete_pending_reboot(struct machine *machine, const struct session *joiner);
 
-/* Marks for deletion the files in run/ that an ephemeral host created, if `ended` was the last live session of its boot. */
+/* Marks for deletion the files in run/ that a host with the option `ephemeral` has created since it booted. Does
+ * nothing unless `ended` was the last live session of that boot. */
 void delete_pending_depart(struct machine *machine, const struct session *ended);
 
-/* Cancels the deletion of the files in run/ that the boot in `card` created, unless that boot was ephemeral and has left. */
+/* Cancels the pending deletion of the files in run/ that the host `card` created during the boot `card->boot`. Does
+ * nothing if that host has the option `ephemeral` and has left the cluster. */
 void delete_pending_spare(struct machine *machine, const struct host_card *card);
 
-/* Lets pending deletions of files finish without a batch from each idle host. Idle hosts report their progress in
- * beats (keep-alives outside the log). If `batch` has a summary of those beats, raises each session's report::settled to
- * the batch number that all hosts have reached. */
+/* Lets files be deleted without waiting for a batch from each idle host. Idle hosts report their progress in beats
+ * instead. If `batch` has the results of a beat scan, raises each session's report::settled to the batch number that
+ * all hosts have reached. */
 void delete_pending_beat_scan(struct machine *machine, const struct batch *batch);
 
-/* Returns true if a file that still has a name was marked for deletion after batch number `settled`. Its deletion then waits
- * for any host that has reported only up to that batch, so hosts should report sooner. */
+/* Returns true if a file that is still visible in a folder was marked for deletion after batch number `settled`. The
+ * deletion waits for reports from all hosts, so the hosts then send their signs of life more often. */
 bool delete_pending_await(const struct machine *machine, uint64_t settled);
 
 /* Deletes the files that are marked for deletion and that every host has reported as closed. */
@@ -449,11 +466,12 @@ void charges_update(struct machine *machine);
 /* Schedules a checkpoint of the state after the current batch. If `whole` is true, it will not build on an earlier one. */
 void checkpoint_set(struct machine *machine, bool whole);
 
-/* Schedules a checkpoint if the batch asks for one or the last one is too old. If the batch announces that a checkpoint is now
- * stored in etcd, records that instead. */
+/* Schedules a checkpoint if `batch` asks for one or the last one is too old. For a batch of the kind BATCH_STORED, only
+ * records that its checkpoint is now in etcd. */
 void checkpoint_decide(struct machine *machine, const struct batch *batch);
 
-/* Serializes the checkpoint that the current batch has scheduled. Every host produces the same bytes. */
+/* Appends a checkpoint of `machine` to `out`. Call this right after the batch that made the checkpoint due. Every host
+ * produces the same bytes. */
 void machine_save(struct machine *machine, struct text *out);
 
 /* Loads the checkpoint `bytes` into a new state machine. A checkpoint may hold only the files that changed since an earlier

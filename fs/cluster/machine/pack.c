@@ -1,4 +1,4 @@
-/* Writes and reads numbers, bytes and strings. A number is a varint of Protocol Buffers. See pack.h. */
+/* Encodes and decodes numbers, bytes and strings. Numbers are stored as the varints of Protocol Buffers. See pack.h. */
 #include "pack.h"
 
 #include "core/base/protobuf.h"

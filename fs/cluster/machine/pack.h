@@ -1,4 +1,5 @@
-/* The binary form of batches and checkpoints. One function describes a structure, and both writes and reads it. */
+/* Encodes and decodes the fields of batches and checkpoints. Each structure needs only one function, which writes or
+ * reads depending on the struct pack that it is given. */
 #ifndef FS_PACK_H
 #define FS_PACK_H
 

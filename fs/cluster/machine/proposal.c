@@ -1,9 +1,10 @@
 /* Encodes and decodes a proposal, which is one request in a batch. See proposal.h.
  *
- * An encoded proposal has its ticket, the index of its row in the table `forms`, and the parts that this row lists, in
- * the order of parts_pack(). A later version of the protocol may append fields, which an older version skips. tail_pack()
- * handles the appended fields. They extend a close, a claim and the settings, because those proposals must take effect
- * under all versions. */
+ * An encoded proposal begins with its ticket and its kind, as an index into the table `forms`. That row of the table
+ * lists the fields that follow, and parts_pack() gives their order.
+ *
+ * A close, a claim and a change of settings must work in all versions of the protocol. So later versions only append
+ * fields to them, which older versions skip. tail_pack() handles those fields. */
 #include "proposal.h"
 
 #include "core/base/duration.h"

@@ -1,14 +1,13 @@
-/* A proposal is one request of a process, in the form in which a host sends it to the cluster's log. Every host then
- * applies the request to its lock engine as an event. A claim is a request for a lock or a lease. A session is one period
- * of a host's membership in the cluster. */
+/* Declares the proposal: one request of a process, in the form in which a host sends it to the cluster's log. Every
+ * host then applies the request to its lock engine as an event. */
 #ifndef FS_PROPOSAL_H
 #define FS_PROPOSAL_H
 
 #include "core/state/event.h"
 #include "pack.h"
 
-/* A proposal can list a process with its ancestors, and the locks that a waiter's process holds (for deadlock detection).
- * These are the longest lists that a host sends. Further entries are dropped. */
+/* Limits on two lists in a proposal, whose further items are dropped. PROPOSAL_FAMILY limits the list of a process and
+ * its ancestors. PROPOSAL_HOLDS limits the list of the locks that a waiter holds, which serves to detect deadlocks. */
 #define PROPOSAL_FAMILY 64
 #define PROPOSAL_HOLDS 256
 
@@ -17,29 +16,31 @@ enum edit {
 	EDIT_WRITE,    /* writes `data` at `offset` */
 	EDIT_APPEND,   /* appends `data` to the file */
 	EDIT_TRUNCATE, /* sets the file's size to `offset` */
-	EDIT_OPEN,     /* writes nothing; an open that delays the file's pending deletion */
+	/* Only reports that the file is being opened, which postpones the file's deletion if one is pending. */
+	EDIT_OPEN,
 };
 
 /* An event that is not yet committed. The event's time and the sender's host number are not sent. Each host fills
  * them in when it applies the event. */
 struct proposal {
 	struct event event;
-	/* Identifies the request among those of the sender's mount, so that the result reaches the right process. A
-	 * claim's id is made from this number. Below 2^44, or 0 for none. */
+	/* The request's number within the sender's mount, so that the result reaches the right process. It is below
+	 * 2^44, or 0 for none. For a lock or a lease, it also becomes part of the claim's id. */
 	uint64_t ticket;
 	enum edit edit;
 	uint64_t offset;
 	struct bytes data; /* the bytes to write, or the target of a new symbolic link */
-	/* Which of a file's mode, owner, group and times to change, as GIVEN_* bits from core/rules/write.h. The other
-	 * attributes keep the values that they have when the event is applied, since another host may change them first. */
+	/* Says which of a file's mode, owner, group and times to change, as GIVEN_* bits from core/rules/write.h. The
+	 * others are left alone, so that the event does not undo another host's concurrent change. */
 	unsigned sets;
 
-	/* The remaining members stay on this host and are not written to the log. */
-	/* The ordinal of the session that the request depends on, or 0 for none. A mount's Nth attempt to join gets
-	 * ordinal N. For example, a write under a lock names the session in which the lock was granted. If that session has
-	 * ended, the lock is lost and the write is refused. */
+	/* The remaining members stay on this host and are not written to the cluster's log. */
+	/* The session that must still be live for the request to succeed (its session_id::ordinal), or 0 for none. For
+	 * example, a write under a lock names the session in which the lock was granted, and is refused if that session
+	 * has ended. */
 	uint32_t relies;
-	uint64_t waited_ns; /* how long the daemon has kept the request before it proposes it */
+	/* How long the request had already waited in this host's server before it was proposed. */
+	uint64_t waited_ns;
 	bool resent; /* true if resent after a server restart; it may already be in the log */
 };
 
@@ -67,8 +68,8 @@ static inline bool event_queues(const struct event *event)
 		(event->kind == EVENT_LEASE_TAKE && event->spec->timeout_ms > 0);
 }
 
-/* Returns true if the event renews a hold, or sets its reason or its job's outcome. Such an event fails once the hold is
- * lost. */
+/* Returns true for the events that act on an existing hold: a renewal, setting the hold's reason, and reporting a job's
+ * result. Such an event fails once the hold is lost. */
 static inline bool event_needs_hold(enum event_kind kind)
 {
 	return kind == EVENT_RENEW || kind == EVENT_REASON || kind == EVENT_OUTCOME;

@@ -1,8 +1,8 @@
-/* Removes ended sessions from the session table, so that the table does not grow as hosts come and go. See machine.h.
+/* Removes ended sessions from machine::sessions, so that this table does not grow as hosts come and go. See machine.h.
  *
- * A session that is removed soon after its end leaves a short record, a tombstone. So only sessions that ended a while
- * ago are forgotten entirely. That keeps machine::forgotten well below the log position of a host that is joining or
- * loading. */
+ * A removed session leaves a short record, a tombstone, until a minute after its end. Once a session is forgotten
+ * entirely, the cluster must reject all joins that were sent before it ended, see machine::forgotten. The delay keeps
+ * that from hitting a host that is merely slow to join or load. */
 #include "core/rules/hosts.h"
 #include "core/state/denial.h"
 #include "core/state/node.h"

@@ -1,4 +1,4 @@
-/* The table of the features that each version of the cluster's protocol has. See rules.h. Rule "version-2". */
+/* Lists the features of each version of the cluster's protocol. See rules.h, and the rule "version-2". */
 #include "core/rules/hosts.h"
 #include "machine.h"
 

@@ -1,4 +1,5 @@
-/* The versions of the cluster's protocol (its "rules"), and the features that each version adds. Rule "versions".
+/* Declares the features that each version of the cluster's protocol adds. The code calls the protocol "the rules". See
+ * the rule "versions" in fs/cluster/README.md.
  *
  * Hosts compare hashes of their audit logs and checkpoints. So a host must compute exactly the bytes of the version in
  * force, even if it knows a newer version, and no version can ever be dropped. Code tests a feature flag in struct rules,
@@ -12,59 +13,67 @@
 struct machine;
 
 struct rules {
-	/* Features since version 2 of the protocol. */
-	/* Only the three oldest hosts keep their sessions alive with empty batches. The other hosts send keep-alives
-	 * outside the log, and vote one after another if the hosts' audit logs differ. */
+	/* The following flags are true from version 2 of the protocol on. */
+	/* True if only the elders send heartbeats. The other hosts then send beats, and take turns to vote if the
+	 * hosts' audit logs differ. */
 	bool elders;
-	bool deltas;  /* a checkpoint has only the files that changed */
-	bool entries; /* each batch has its own key, so etcd may be compacted */
-	/* The run/ files of an ephemeral host are deleted when it leaves. Ended sessions shrink to tombstones. Removed
-	 * files that no host reports as open do not count towards the limits. */
+	bool deltas; /* true if a checkpoint has only the files that changed */
+	/* True if each batch is also stored under an etcd key of its own, so that a compaction of etcd loses no batch. */
+	bool entries;
+	/* True if the cluster cleans up after absent hosts. It then deletes the run/ files of a host with the option
+	 * `ephemeral` when that host leaves, and keeps only a short record of ended sessions. A removed file then
+	 * counts towards the limits only if a host reports it as open. */
 	bool departures;
-	/* While a process waits for a lock, its host checks that it is up to date by reading etcd, not by committing
+	/* True if a host with a waiting process checks that it is up to date by reading etcd, and not by committing
 	 * batches. */
 	bool quiet_waiters;
-	/* The cluster's time stops during an outage, so the cluster adds the outage's length to its wall time afterwards. */
+	/* True if the cluster corrects its time of day after an outage, during which the cluster's time stands still. */
 	bool outages;
-	/* The cluster distinguishes a rebooted host from a second computer with a copy of that host's state directory. */
+	/* True if the cluster can tell a rebooted host from a second computer with a copy of that host's state
+	 * directory. */
 	bool twins;
-	bool withdrawals; /* a lease is taken back if its request failed */
+	/* True if a host that fails a request for a lease also cancels any grant of that lease. */
+	bool withdrawals;
 
-	/* Features since version 3 of the protocol. Since then, a denial also names the cooldown that caused it. */
-	bool confirmations; /* a lease or a cooldown counts only once its host has seen the grant */
-	bool credits;       /* cooldowns run on during an outage */
-	/* Audit lines have curly quotes, dashes and joiners as plain UTF-8, not as JSON escapes. */
+	/* The following flags are true from version 3 of the protocol on. That version also makes a denial name the
+	 * cooldown that caused it. */
+	/* True if a lease or a cooldown is cancelled when its host's session ends before that host has seen the grant. */
+	bool confirmations;
+	bool credits; /* true if the length of an outage counts towards running cooldowns */
+	/* True if audit lines have curly quotes, dashes and Unicode joiners as plain UTF-8, and not as JSON escapes. */
 	bool punctuation;
-	bool takes;        /* a claim may take several slots */
-	bool job_outcomes; /* the end of a hold may say how its job ended */
+	bool takes;        /* true if one request may take several slots of a pool */
+	bool job_outcomes; /* true if the release of a hold may report how the holder's job ended */
 
 	/* Version 4 of the protocol has no flag here, since it changes only the lock engine. The engine supports the
 	 * option `retry`, and logs whether a granted request had the option `latest`. */
 
-	/* Features since version 5 of the protocol. */
-	/* An outage whose length a host could not measure does not shorten the cooldowns that begin after it. */
+	/* The following flags are true from version 5 of the protocol on. */
+	/* True if an outage that a host reports late does not shorten the cooldowns that began after the outage. */
 	bool unmeasured;
-	/* A restore of etcd ends the waits of all hosts in one step, so that no waiter gets a lock as the others leave. */
+	/* True if a restore of etcd cancels the waiters of all hosts in one step. Otherwise, cancelling one host's
+	 * waiters could grant the lock to a waiter of another host. */
 	bool joint_stops;
-	bool jobs; /* the engine remembers jobs, and has max_jobs */
-	/* The folder declared/ exists, and a request carries what its host knows about the caller's right to the lock's
-	 * name. */
+	bool jobs; /* true if the engine keeps records of jobs, limited by the setting max_jobs */
+	/* True if the cluster supports the folder declared/. A request then also carries what its host knows about the
+	 * caller's permission to use the lock. */
 	bool declarations;
-	/* A freeze may have a freeze label or cover a prefix of names. A request may name a freeze label, and then
-	 * ignores the freezes with that label. A hold may be given a reason. */
+	/* True if the cluster supports freeze labels, freezes on a prefix of lock names, and giving a hold a reason. A
+	 * request that names a freeze label ignores the freezes with that label. */
 	bool labels;
 
-	/* Features since version 6 of the protocol. From that version on, the engine also accepts a job's outcome before
-	 * its hold ends, and keeps a watched job in trouble from a failure until a success or an acknowledgement. */
-	bool marks; /* a claim may say that it is a run of `lokt guard` */
+	/* The following flag is true from version 6 of the protocol on. That version also changes the engine in two
+	 * ways. A job may report its result before its hold ends. A watched job that has failed stays unhealthy until
+	 * it succeeds or a user acknowledges the failure. */
+	bool marks; /* true if a request for a lock may be marked as a run of `lokt guard` */
 };
 
-/* Returns the feature flags of rules version `version`. For a version newer than this host knows, returns the flags of
- * the newest known version. */
+/* Returns the feature flags of `version` of the cluster's protocol. For a version newer than this host knows, returns
+ * the flags of the newest known version. */
 const struct rules *rules_row(uint32_t version);
 
-/* rules_version() returns the rules version that is in force in `machine`. rules_of() returns that version's feature
- * flags. */
+/* rules_version() returns the version of the cluster's protocol that is in force in `machine`. rules_of() returns that
+ * version's feature flags. */
 uint32_t rules_version(const struct machine *machine);
 const struct rules *rules_of(const struct machine *machine);
 

@@ -1,10 +1,10 @@
-/* The series of incremental checkpoints, since version 2 of the protocol. The series is part of the replicated state, so
- * it is the same on all hosts.
+/* Keeps track of the deltas (incremental checkpoints), which exist since version 2 of the protocol. This record, the
+ * series, is part of the replicated state, so it is the same on all hosts.
  *
- * Each checkpoint is a delta. It has the whole state except for the files. Of the files it has only the changes since the
- * last stored delta, which is its base. A load reads a delta and its chain of bases, back to the oldest one that is still
- * needed: the delta's floor. To keep that chain short, a delta also includes some of the files that were stored longest
- * ago, as if they had changed. That raises the floor. */
+ * A delta has all of the state other than the files. For the files, it has only the changes since the last stored
+ * delta, which is called its base. So to load a delta, a host also reads its base, the base of that base, and so on.
+ * The oldest delta that the host must read is called the floor. To keep this chain short, each delta also stores some
+ * of the oldest files again, although they have not changed. */
 #ifndef FS_SERIES_H
 #define FS_SERIES_H
 
@@ -15,48 +15,61 @@
 struct machine;
 struct node;
 
-/* A range of a file that has changed. An empty one stands for the file's attributes, its names or its end. */
+/* A changed byte range of the file with this `number`, for the next checkpoint to store. An empty range means that only
+ * the file's attributes, names or size have changed. */
 struct dirty {
 	uint64_t number, from, to;
 };
 
-/* A place in the series. */
+/* Marks a point in the cluster's history. It is used to tell how long ago a file was last stored in full. */
 struct stamp {
-	uint64_t count; /* of a batch */
-	uint64_t cost;  /* series::cost at that time */
+	uint64_t count; /* number of batches applied up to this point */
+	uint64_t cost;  /* bytes of all deltas stored up to this point (series::cost) */
 };
 
-/* The series' note on a file. */
+/* Records for one file how far back a host must read the deltas to get the whole file. */
 struct trace {
 	struct tree_node by_number, by_stamp;
 	uint64_t number;
-	struct stamp stamp;          /* the deltas from here on have all of the file */
-	struct chain_prefix *summed; /* owned, or NULL. It is this host's own and decides nothing */
+	/* Together, the deltas from this point on contain the whole file. */
+	struct stamp stamp;
+	/* Cached checksum of the file's first bytes, or NULL. The trace owns it, and it is not replicated. */
+	struct chain_prefix *summed;
 };
 
-/* A delta that the log reports as stored. */
+/* A delta that has been stored in etcd, as announced by a batch of the kind BATCH_STORED. */
 struct stored {
 	struct mark mark;
-	uint64_t floor, work, time_ns; /* as when it was computed */
+	/* The values of series::floor, series::work and the cluster's time when this delta was computed. */
+	uint64_t floor, work, time_ns;
 };
 
 struct series {
-	ARRAY(struct dirty) ranges; /* all changes since the base */
-	size_t sealed;    /* so many of them are in the last delta; they are sorted and disjoint */
-	uint64_t pending; /* about the bytes of that delta; 0: it is stored */
-	ARRAY(struct stored) stored; /* the oldest first; the last one is the base */
-	uint64_t floor; /* the last delta needs none with a lower count; 0: there is none yet */
-	uint64_t work;  /* of all batches up to the last delta */
-	uint64_t files; /* files_cost() at that delta */
-	uint64_t cost;  /* of loading all deltas that were ever stored, in bytes */
-	struct tree by_number, by_stamp; /* of struct trace; owned */
+	ARRAY(struct dirty) ranges; /* the parts of files changed since the last stored delta */
+	/* Number of `ranges`, from the first, that the last computed delta includes. These ranges are sorted and
+	 * disjoint. */
+	size_t sealed;
+	/* Estimated bytes of the last computed delta while it is not yet stored in etcd, and 0 once it is. */
+	uint64_t pending;
+	/* The stored deltas, oldest first. The next delta builds on the last of them. */
+	ARRAY(struct stored) stored;
+	/* Batch number of the oldest delta that is needed to load the newest one, or 0 before the first delta. */
+	uint64_t floor;
+	/* Estimated cost of replaying all batches up to the last delta, in bytes of log. */
+	uint64_t work;
+	uint64_t files; /* estimated bytes of all files when the last delta was computed */
+	uint64_t cost;  /* total bytes of all deltas ever stored, plus a fixed overhead for each */
+	/* The struct trace of each file, indexed by file number and by age. The series owns the traces. */
+	struct tree by_number, by_stamp;
 	struct {
-		uint64_t number, left; /* its first `left` bytes are still to come */
+		/* `number` is the file. Its first `left` bytes have yet to be stored again, since the copying starts at
+		 * its end. */
+		uint64_t number, left;
 		struct stamp began;
-	} moving; /* the file that is being taken along */
+	} moving; /* an old file that is being stored again, in pieces over several deltas */
 };
 
-/* Writes or reads a stamp. */
+/* Encodes or decodes `stamp`, depending on whether `pack` writes or reads. */
 static inline void stamp_pack(struct pack *pack, struct stamp *stamp)
 {
 	PACK(pack, stamp->count);
@@ -65,69 +78,78 @@ static inline void stamp_pack(struct pack *pack, struct stamp *stamp)
 
 /* trace.c */
 
-/* Make the indexes of traces, and free all traces. */
+/* traces_init() sets up the empty indexes of the per-file records (struct trace). traces_finish() frees all the records. */
 void traces_init(struct series *series);
 void traces_finish(struct series *series);
 
-/* Return the trace of a file, and the one with the lowest stamp. NULL: there is none. */
+/* trace_find() returns the record of the file `number`. trace_oldest() returns the record of the file that was stored
+ * in full longest ago. Both return NULL if there is no such record. */
 struct trace *trace_find(const struct series *series, uint64_t number);
 struct trace *trace_oldest(const struct series *series);
 
-/* Gives a file a stamp, and a trace if it has none. Returns false if there is no memory. */
+/* Records that the deltas from `stamp` on contain the whole of the file `number`. Creates the file's struct trace if
+ * needed. Returns false if out of memory. */
 bool trace_stamp(struct series *series, uint64_t number, struct stamp stamp);
 
-/* Drops the trace of a file, if it has one. */
+/* Frees the struct trace of the file `number`, if the file has one. */
 void trace_drop(struct series *series, uint64_t number);
 
-/* Writes the checksum of a file's contents. If the file has only grown since the last one, it reads only the new bytes. */
+/* Computes the checksum of a file's contents into `sum`. If the file has only grown since its last checksum, hashes
+ * only the new bytes. */
 void trace_sum(struct machine *machine, const struct node *node, char sum[CHAIN_HEX + 1]);
 
 /* series.c */
 
-/* Returns about the bytes of all files in a delta. */
+/* Estimates how many bytes a checkpoint needs to store all files in full. */
 uint64_t files_cost(const struct machine *machine);
 
-/* Notes that a range of a file changes. A truncation is an empty range at the new end. */
+/* Records that the bytes `from` up to `to` of the file `number` change, so that the next delta stores them. For a
+ * truncation, pass the new size as both. */
 void series_touch(struct machine *machine, uint64_t number, uint64_t from, uint64_t to);
 
-/* Notes all files that a change affects. Call it before the change is applied. */
+/* Marks the files and folders that `record` changes, so that the next delta stores them. Call this before the change is
+ * applied. */
 void series_note(struct machine *machine, const struct record *record);
 
-/* Returns the work after which the next delta is due. */
+/* Returns how many bytes of log may follow the last delta before the next delta is due. */
 uint64_t series_distance(const struct machine *machine);
 
-/* Decides what the delta after this batch has. A whole one needs no other. */
+/* Chooses which parts of which files go into the delta that follows the current batch. If `whole` is true, chooses all
+ * files in full, so that the delta can be loaded without earlier ones. */
 void series_seal(struct machine *machine, bool whole);
 
-/* Applies a BATCH_STORED. It counts only for the last delta. */
+/* Records that the delta `mark` is now stored in etcd. Does nothing unless it is the last delta that was computed. */
 void series_store(struct machine *machine, const struct mark *mark);
 
-/* Returns the base of the next delta, or NULL. */
+/* Returns the newest stored delta, on which the next delta builds. Returns NULL if none is stored yet. */
 const struct stored *series_base(const struct series *series);
 
-/* How far the log reaches back: for a host that wants its lines, and twice as far, for one that is still loading. */
+/* Two distances back in the cluster's log. A host that has missed audit lines loads the checkpoint that is REACH_OLDER
+ * back, and replays the log from there. etcd keeps the log for REACH_KEPT, twice that distance, so that such a load can
+ * finish. */
 enum reach { REACH_OLDER = 1, REACH_KEPT };
 
-/* Returns the newest stored delta that lies so far back, or NULL. */
+/* Returns the newest stored delta that is at least the distance `reach` back in the cluster's log, or NULL. */
 const struct stored *series_behind(const struct machine *machine, enum reach reach);
 
-/* Returns true if the writer of the last checkpoint compacts etcd. */
+/* Returns true if etcd is due for a compaction, which the host that stores the latest checkpoint then performs. */
 bool series_compacts(const struct machine *machine);
 
 /* delta.c */
 
-/* Writes the beginning of a delta: its floor, its base and its files. */
+/* Appends the first part of a delta to `out`: a header that says which earlier deltas it needs, and the changed files. */
 void delta_write(const struct machine *machine, struct text *out);
 
-/* Returns true if a checkpoint is a delta. Version 1 of the rules has another format. */
+/* Returns true if `checkpoint` is a delta, and false if it has the format of version 1 of the protocol. */
 bool is_delta(struct bytes checkpoint);
 
-/* Returns the base that has to be read after a delta, or a mark with the count 0. `*floor` is 0 for the newest delta,
- * which sets it. */
+/* Returns the mark of the next older delta that a load must read after `delta`. The mark's count is 0 if the load needs
+ * no more. `*floor` is the batch number of the oldest delta needed. Pass 0 with the newest delta, and this function
+ * sets it. */
 struct mark delta_base(struct bytes delta, uint64_t *floor);
 
-/* Makes the files in a new machine from a series. `pack` reads the newest delta, and is left at the rest of its state.
- * `bases` has the others, the newest first. */
+/* Restores all files from a chain of deltas into a new machine. `pack` reads the newest delta, and ends up just past
+ * that delta's files. `bases` has the older deltas, newest first. */
 void deltas_read(struct machine *machine, struct pack *pack, struct bytes bases);
 
 #endif

@@ -1,4 +1,5 @@
-/* Steps the engine with one event, and turns its effects into lines and outcomes. See machine.h. */
+/* Passes one event to the lock engine, and turns the engine's output into audit lines and answers to requests. See
+ * machine.h. */
 #include <stdio.h>
 
 #include "core/state/node.h"

@@ -1,6 +1,7 @@
-/* Look-ups in the table of sessions. See machine.h.
+/* Looks up sessions in the table machine::sessions, through an index. See machine.h.
  *
- * The index follows from the table, so it is not saved. Its links are places in the table plus 1, and 0 ends a chain. */
+ * The index is rebuilt from the table, so checkpoints do not save it. Each link in it is a position in the table plus
+ * 1, and 0 ends a list. */
 #include "machine.h"
 
 #define SPREAD 0x9e3779b97f4a7c15 /* any large odd number */

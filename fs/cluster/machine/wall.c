@@ -1,15 +1,14 @@
 /* Computes the cluster's time of day. See machine.h.
  *
  * A host's lead is its wall clock minus the cluster's monotonic time. The time of day is the cluster's time plus the
- * median of the hosts' leads.
+ * median of the hosts' leads, so one wrong clock is outvoted.
  *
- * The cluster's time stands still during an outage, so every lead grows by the outage's length. The first host that is
- * back measures that length with two clocks, and the cluster adds it to all leads. The differences between the leads
- * stay, so a wrong clock is still outvoted.
+ * The cluster's time stands still during an outage, so all leads are too small afterwards. The first host that is back
+ * measures the outage with its wall clock and CLOCK_BOOTTIME, and the cluster adds that length to all leads.
  *
- * A freshly booted host cannot measure an outage, and its clock may be wrong. So its session is "in doubt": its lead does
- * not count for the median, and its join is not yet written to the audit log. The doubt ends when another host answers
- * the join. If no host does, the others were down, and the cluster trusts the new host's clock. */
+ * A freshly booted host cannot measure an outage, and its clock may be wrong. So its session is "in doubt" until
+ * another host has seen its join. Until then, its lead is left out of the median, and its join is not written to the
+ * audit log. If no host responds, the others must be down, and the cluster trusts the new host's clock. */
 #include <stdlib.h>
 
 #include "core/rules/cooldown.h"

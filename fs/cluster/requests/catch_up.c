@@ -1,7 +1,7 @@
-/* Requests that wait until this host has applied all that the cluster had committed when they came. See state.h.
+/* Delays a request until this host has applied every batch that was committed before the request arrived. See state.h.
  *
- * A probe reads the version of the log's key from a majority of etcd, and commits nothing. Only a probe that begins after a
- * request counts for it. All requests that come meanwhile share the next one. */
+ * The host learns the number of those batches from a probe, which reads from a majority of etcd and commits nothing.
+ * The probe must begin after the request has arrived. So all requests that arrive during one probe share the next one. */
 #include <stdlib.h>
 
 #include "fs/cluster/requests/state.h"

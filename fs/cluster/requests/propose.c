@@ -1,4 +1,4 @@
-/* Accepts or refuses a new proposal, and decides how long its request waits for the log. See requests.h. */
+/* Accepts or refuses a new proposal, and sets how long its request may wait for an outcome. See requests.h. */
 #include "core/rules/deadlock.h"
 #include "core/rules/import.h"
 #include "fs/cluster/requests/state.h"

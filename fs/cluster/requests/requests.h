@@ -1,5 +1,5 @@
-/* The interface of requests/, which answers each request of a local process exactly once. It queues the request for the
- * cluster's log, answers it when the log has decided it, and then tracks the hold if a lock was granted. */
+/* Declares the interface of requests/, which answers each request of a local process exactly once. That code queues the
+ * request for the cluster's log, answers it once its outcome is known, and tracks the hold if a lock was granted. */
 #ifndef FS_CLUSTER_REQUESTS_REQUESTS_H
 #define FS_CLUSTER_REQUESTS_REQUESTS_H
 
@@ -8,15 +8,15 @@
 /* While a process waits for a lock, its host checks at least this often that it has missed no batch of the log. */
 #define WAITING_NS (500 * MS)
 
-/* How far etcd has been unavailable for CLUSTER_PATIENCE_MS or longer. With OUTAGE_COMMITS it commits nothing but still
- * answers reads, as when it is full. With OUTAGE_ALL the host cannot read from it either. */
+/* The kind of outage that etcd has had for at least CLUSTER_PATIENCE_MS. OUTAGE_COMMITS means that etcd commits nothing
+ * but still answers reads, as when it is full. OUTAGE_ALL means that reads fail too. */
 enum outage { OUTAGE_NONE, OUTAGE_COMMITS, OUTAGE_ALL };
 
 /* propose.c */
 
-/* Implements cluster_propose(): queues `proposal` for the log, and returns OK or the error that refuses it. During an
- * `outage` of etcd, a request that may not wait for a lock is failed at once, unless it is a renewal or was resent after
- * a restart. */
+/* Implements cluster_propose(). Queues `proposal` for the cluster's log, and returns OK or the reason for refusing it.
+ * During an `outage` of etcd, the request fails at once, unless it is willing to wait for a lock, is a renewal, or was
+ * resent after a restart of the server. */
 enum err tickets_propose(
 	struct cluster *cluster, const struct proposal *proposal, enum outage outage);
 
@@ -27,7 +27,8 @@ enum err tickets_propose(
 void requests_init(struct cluster *cluster);
 void requests_finish(struct cluster *cluster);
 
-/* Puts an event that the host itself has made, such as the withdrawal of a claim, at the front of the queue for the log. */
+/* Queues an event that no process has asked for, such as the withdrawal of a claim. It is sent to the cluster's log
+ * ahead of all other queued proposals. */
 void tickets_push(struct cluster *cluster, const struct event *event);
 
 /* tickets_are_ready() returns true if proposals are queued and this host may send them. tickets_are_due() returns true if
@@ -44,18 +45,18 @@ bool tickets_are_silent(const struct cluster *cluster);
 /* Returns an upper bound on the size in bytes of the queued proposals that will go into the next batch. */
 size_t tickets_size(const struct cluster *cluster);
 
-/* Moves the next batch's proposals from the queue to `proposals`, encoded. `size` is the result of tickets_size().
- * Returns true if no process expects an answer to at least one of these proposals. */
+/* Removes the next batch's proposals from the queue, and appends them to `proposals` in encoded form. `size` is the
+ * result of tickets_size(). Returns true if they include a proposal that needs no answer, such as a close. */
 bool tickets_take(struct cluster *cluster, size_t size, struct text *proposals);
 
 /* answers.c */
 
-/* Returns the highest batch number up to which this host has answered all its requests that the log has decided. The host
- * sends this number as report::settled. */
+/* Returns the highest batch number N such that this host has answered all of its requests that batches 1 to N decided.
+ * The host sends this number as report::settled. */
 uint64_t tickets_settled(const struct cluster *cluster);
 
-/* Records `outcome`, the log's result for a request of this host. Answers the request at once, unless the answer must
- * wait, as a lease's does until this host has confirmed the grant. */
+/* Records the `outcome` of one of this host's requests, and normally answers the request at once. Some answers are
+ * delayed: the grant of a lease, for example, until this host has confirmed it in a later batch. */
 void tickets_decide(struct cluster *cluster, const struct outcome *outcome);
 
 /* Fails the request with the ticket number `number` with `err`. Does nothing if there is no such ticket any more. */
@@ -65,37 +66,38 @@ void tickets_fail(struct cluster *cluster, uint64_t number, enum err err);
  * proposals. */
 void tickets_refuse(struct cluster *cluster, enum err err, bool all);
 
-/* Does the work that is due for this host's requests. It delivers delayed answers, fails requests that have timed out,
- * and gives up the holds that have expired or that another process has broken. Returns false if there was no memory to
- * propose the end of a claim. The caller must then end the session, or the claim would stay forever. */
+/* Delivers delayed answers, fails the requests that have timed out, and gives up the holds that have expired or were
+ * broken. Returns false if there was no memory to propose the end of a claim. The caller must then end the session, or
+ * the claim would stay forever. */
 bool tickets_run(struct cluster *cluster);
 
 /* reconcile.c */
 
-/* Call this after a load of the state. Handles the results that the log produced for this host's requests during the
- * load, and wakes all holders so that they poll their holds again. */
+/* Call this after loading the cluster's state. Handles the outcomes that this host's requests got during the load, and
+ * wakes all local holders, so that they check whether they still have their locks. */
 void tickets_catch_up(struct cluster *cluster);
 
-/* Call this after a restart of the server. Compares the session's claims in the cluster's state with the requests and
- * holds that local processes still have, and ends the claims that no process has. `inherited` is the number of the last
- * batch whose leases the previous server may have reported to processes, see session_confirmed(). */
+/* Call this after a restart of the server. Ends the session's claims that no local process holds or waits for any more.
+ * Leases granted up to batch number `inherited` are kept, since the previous server may have reported them to a
+ * process. */
 void tickets_reconcile(struct cluster *cluster, uint64_t inherited);
 
-/* Handles the end of this host's session. Marks all holds as lost, and fails the requests that may already be in the log.
- * Waiters queue again for the next session, unless they have the option `latest` or depend on the ended session. */
+/* Handles the end of this host's session. Marks all holds as lost. Waiters queue again for the next session, unless
+ * they have the option `latest` or are tied to the old session. The other requests fail if they may already have been
+ * committed. */
 void tickets_lose(struct cluster *cluster);
 
 /* rivals.c */
 
-/* Notes a request with the option `latest` that is about to be applied, so that an older request of this host does not
- * replace it. If the request is this host's own, fails it if a newer one may have come first. `seen_ns` is when this host
- * learned that etcd had the request's batch, on CLOCK_BOOTTIME. */
+/* Call this before applying a request with the option `latest`, which replaces the user's earlier waiter. Another
+ * mount's request is recorded, so that no older local request replaces it. A local request fails if it could replace a
+ * newer one. `seen_ns` is when this host learned that the request was committed, on CLOCK_BOOTTIME. */
 void rivals_note(struct cluster *cluster, const struct session *sender, const struct event *event,
 	uint64_t seen_ns);
 
-/* Records that this host has skipped batches, as in a load from a checkpoint. They may contain any request with the
- * option `latest`, so this host's older requests with that option must fail. `seen_ns` is when this host learned that
- * etcd had those batches, on CLOCK_BOOTTIME. */
+/* Records that this host has skipped batches, as when it loads a checkpoint. Its older requests with the option
+ * `latest` then fail, since they could replace a newer request in those batches. `seen_ns` is when this host learned
+ * that the batches were committed, on CLOCK_BOOTTIME. */
 void rivals_miss(struct cluster *cluster, uint64_t seen_ns);
 
 /* catch_up.c */
@@ -105,8 +107,8 @@ void rivals_miss(struct cluster *cluster, uint64_t seen_ns);
 bool catch_ups_wait(const struct cluster *cluster);
 bool catch_ups_need_probe(const struct cluster *cluster);
 
-/* Takes the log's length from `reply`, etcd's answer to a read of the key "log". The catch-up requests that arrived
- * before that read began then wait until this host has applied that many batches. */
+/* Handles `reply` to a probe, which gives the number of batches in the cluster's log. Each request that was waiting to
+ * catch up when the probe began is answered once this host has applied that many batches. */
 void catch_ups_probed(struct cluster *cluster, const struct etcd_reply *reply);
 
 /* Answers the requests that wait for this host to catch up with the log: with OK once it has, or with ERR_LOG if they

@@ -1,11 +1,10 @@
 /* Keeps a delayed request with the option `latest` from replacing a newer request of another host. See state.h.
  * Rule "latest".
  *
- * Such a request replaces its user's earlier waiter for the same names, and the order in the log decides which is the
- * earlier one. If a host stalls, its request can reach the log after a newer one, and only the stalled host can tell. So
- * this host notes when it learns of each competing request (a rival). It fails its own request if it learned of a rival
- * clearly after the request was made. The rival may still be the older one, so the failed request does not count as
- * superseded. */
+ * Such a request replaces the same user's waiter that precedes it in the cluster's log. If a host stalls, its request
+ * can reach the log after a newer one, and only the stalled host can tell. So this host notes when it learns of each
+ * competing request (a rival). It fails its own request if it learned of a rival more than CLUSTER_TIE_MS after the
+ * request was made. The rival may still be the older one, so the request fails with EIO and not as "superseded". */
 #include <assert.h>
 #include <sys/param.h>
 

@@ -1,10 +1,5 @@
-/* Private state and functions of requests/, which passes local processes' requests through the cluster's log and answers
- * them.
- *
- * A proposal is an event that this host sends to the log, in a batch with others. The outcome is the result of applying the
- * proposal. A claim is a request for a lock or a lease, and a hold is a granted claim. A ticket tracks one proposal until
- * the local process has its answer or closes its hold. A session is this host's membership in the cluster, and its holds are
- * lost when it ends. Times in ns are on CLOCK_BOOTTIME. */
+/* Declares the private state and functions of requests/, which passes the requests of local processes through the
+ * cluster's log and answers them. Times in ns are on CLOCK_BOOTTIME. */
 #ifndef FS_CLUSTER_REQUESTS_STATE_H
 #define FS_CLUSTER_REQUESTS_STATE_H
 
@@ -12,55 +7,61 @@
 #include "core/base/timer.h"
 #include "fs/cluster/requests/requests.h"
 
-/*
- * state    in the list  its timer means                  leads to
+/* The states of a ticket. The table gives the list in struct requests that has the ticket, what it means when the
+ * ticket's timer fires, and the states that can follow.
+ *
+ * state    list         timer                            next
  * QUEUED   queue        the request has timed out        SENT, DECIDED, or freed
  * SENT     -            the request has timed out        DECIDED, QUEUED in the next session, or freed
  * DECIDED  decided      the request has timed out        HOLDING, QUEUED in the next session, or freed
  * HOLDING  -            the TTL of its hold has passed   LOST, or freed
- * LOST     -            -                                freed
- */
+ * LOST     -            -                                freed */
 enum ticket_state { TICKET_QUEUED, TICKET_SENT, TICKET_DECIDED, TICKET_HOLDING, TICKET_LOST };
 
-/* Tracks a request with the option `latest` until it is in the log, so that it does not replace a newer waiter. Its
- * rivals are other mounts' requests with `latest` for the same user and lock names. */
+/* Tracks a request with the option `latest` until it is in the cluster's log. That option replaces the user's earlier
+ * waiter for the same locks, so a delayed request must be kept from replacing a newer one from another mount. */
 struct race {
 	enum {
-		RACE_NONE, /* the request has no `latest`, or is already in the log */
-		/* The request stays queued while the host sends one batch without it. If that batch stalls and a
-		 * competing request arrives meanwhile, this request fails before it can replace the competing one. */
+		/* The request lacks the option `latest`, or is already in the cluster's log. */
+		RACE_NONE,
+		/* The request is held back until the host has committed one other batch. That batch brings the host up
+		 * to date, so it sees any newer request for the same locks before this one could replace it. */
 		RACE_HELD,
 		RACE_RUNNING,
 	} step;
 	uint64_t key; /* hash of the request's user and lock names, from rival_key() */
-	/* The request fails if this host learns of another mount's competing request after this time. */
+	/* The deadline of a request with the option `latest`. If this host later learns of another mount's request for
+	 * the same user and locks, that one may be newer, and this request fails. */
 	uint64_t until_ns;
 };
 
 struct ticket {
-	struct tree_node by_number; /* for lookup by number, if the ticket has a request */
+	/* Node in requests::by_number, while the ticket's `request` is set. */
+	struct tree_node by_number;
 	struct list line;
 	struct timer timer; /* fires when the request times out or the hold's TTL ends */
 	enum ticket_state state;
 	enum event_kind kind;
 	enum err late; /* the error to answer with if the request times out */
-	bool on_file;  /* true for a flock(2) or fcntl(2) lock, whose ticket ends at the grant */
-	bool queues;   /* true if the claim may wait for a busy lock */
-	/* True if the request has the option `latest`: it cancels its user's earlier waiter for the same names, if that
-	 * waiter has the option too. */
+	/* True for a flock(2) or fcntl(2) lock. Its ticket is freed at the grant, and does not track the hold. */
+	bool on_file;
+	bool queues; /* true if the claim may wait for a busy lock */
+	/* True if the request has the option `latest`. Such a request replaces the same user's earlier waiter for the
+	 * same locks, if that waiter has the option too. */
 	bool latest;
 	bool cools;     /* true if a grant starts a cooldown, which delays the next grant */
-	bool reports;   /* true if the proposal has the exit status of a holder's command */
+	bool reports;   /* true if the proposal reports how the holder's job ended */
 	uint32_t rules; /* oldest version of the cluster's protocol that has this event */
 	bool relies;    /* true if the proposal must fail when the current session ends */
 	/* True if the request was resent after a restart of the server. The proposal may then already be in the log. */
 	bool resent;
-	uint64_t number;   /* the request's number within this mount */
-	uint64_t claim;    /* id of the ticket's hold, or of the claim that the event names */
+	uint64_t number; /* the request's number within this mount */
+	/* Id of the hold that the ticket was granted, or of the existing claim that its event acts on. */
+	uint64_t claim;
 	unsigned renewals; /* number of unanswered requests to renew the hold */
 	void *request;
-	/* The answer to a grant waits until this host's file caches are up to date. The callback that checks this keeps its
-	 * progress here, starting from 0. */
+	/* A grant is answered only once this host's file caches are up to date. This counter belongs to the callback
+	 * that checks the caches, which records its progress here. It starts at 0. */
 	uint64_t turn;
 	struct race race;
 	struct outcome outcome;
@@ -70,44 +71,47 @@ struct ticket {
 
 /* Delays the next batch briefly, so that more proposals can share one commit. */
 struct gather {
-	/* A release that is not urgent stays queued until this time, to share a batch with the next request. 0 if it need
-	 * not wait. */
+	/* The time until which a release that is not urgent stays queued, so that it can share a batch with the next
+	 * request. 0 if nothing is being delayed. */
 	uint64_t due_ns;
 	/* Number of processes that have just got a lock and sent no request since. The batch waits briefly for their
 	 * requests. */
 	unsigned awaited;
-	uint64_t began_ns;  /* when the current wait for new holders' requests began */
-	uint64_t until_ns;  /* when to stop waiting for new holders' requests */
+	/* When the host began to delay its next batch for requests from processes that just got a lock. */
+	uint64_t began_ns;
+	/* The time until which the next batch waits for requests from processes that just got a lock. */
+	uint64_t until_ns;
 	uint64_t closed_ns; /* when a local process last closed a hold */
-	/* True if the last proposal asked for a lock right after a close. A process is then probably locking in a loop, so
-	 * its next release waits to share a batch with its next request. */
+	/* True if the last proposal asked for a lock within 1 ms of a release. A process is then probably locking in a
+	 * loop, so its next release is delayed to share a batch with its next request. */
 	bool returns;
 };
 
 #define RIVAL_ROWS 256
 
-/* Records when this host last saw other mounts' requests with the option `latest`, in one row per user and lock names.
- * This host's older requests with that option must not replace those requests. */
+/* Records when this host last saw other mounts' requests with the option `latest`, in one row for each user and set of
+ * locks. That option replaces the user's earlier waiter, so an older request of this host must not come after them. */
 struct rivals {
 	struct rival_row {
 		uint64_t key;
-		/* When this host last learned of another mount's request with `latest` whose user and names hash to
-		 * `key`. */
+		/* When this host last learned that another mount had made a request with the option `latest`, for the
+		 * user and the locks of this row. */
 		uint64_t seen_ns;
 	} rows[RIVAL_ROWS];
-	/* When this host last learned of requests with `latest` that `rows` may lack, because a load skipped their
-	 * batches or their row was reused. */
+	/* The last time at which this host may have lost track of another mount's request with the option `latest`.
+	 * That happens when a load skips batches, and when one of `rows` is reused. */
 	uint64_t missed_ns;
-	/* True if a request with `latest` has arrived, here or from another mount, that rivals_run() has yet to check. */
+	/* True if rivals_run() has work to do, because this or another mount has made a request with the option
+	 * `latest` since it last ran. */
 	bool due;
 };
 
 struct requests {
-	struct tree by_number; /* all tickets whose `request` is set */
+	struct tree by_number; /* the tickets that have a `request` pointer, by number */
 	struct list queue;     /* tickets that are not sent yet */
 	struct list decided;   /* tickets that have an outcome but are not answered yet */
 	struct timers timers;
-	/* Ids of the files that were open when the server restarted. The new server must not release their locks. */
+	/* Ids of the file handles that were open when the server restarted. The new server must keep their locks. */
 	struct handles {
 		ARRAY(uint64_t);
 	} handles;
@@ -126,8 +130,8 @@ struct requests {
 struct ticket *ticket_find(const struct cluster *cluster, uint64_t number);
 struct ticket *ticket_of_hold(const struct cluster *cluster, uint64_t id);
 
-/* Returns the first ticket whose number is above `number`, or NULL. Skips tickets without a request. A loop over this
- * function may add and remove tickets. */
+/* Returns the ticket with the next higher number after `number`, or NULL. Skips tickets whose `request` is NULL. A loop
+ * that calls this function may add and remove tickets. */
 struct ticket *ticket_after(const struct cluster *cluster, uint64_t number);
 #define tickets_each(ticket, cluster)                                                              \
 	for (uint64_t at_ = 0; (ticket = ticket_after(cluster, at_)) && (at_ = ticket->number);)
@@ -139,11 +143,13 @@ void ticket_destroy(struct cluster *cluster, struct ticket *ticket);
 /* Sets the ticket's state and moves the ticket to that state's list. No other function may change the state. */
 void ticket_set_state(struct cluster *cluster, struct ticket *ticket, enum ticket_state state);
 
-/* Detaches the request from a ticket and stops the ticket's timer. A queued proposal is still sent, but not answered. */
+/* Clears the ticket's `request` and stops its timer, so that no process gets an answer. If the proposal is still
+ * queued, it is sent all the same. */
 void ticket_silence(struct cluster *cluster, struct ticket *ticket);
 
-/* Fails the ticket's request with `err` without waiting for its outcome. If a claim that may wait or a lease request was
- * already sent, withdraws it. An unlock or a clock tick gets OK instead of `err`. The caller must not use the ticket again. */
+/* Fails the ticket's request with `err`, without waiting for its outcome. An unlock or a clock tick is answered with OK
+ * instead. If the request was already sent, and is for a lease or may wait for a lock, also proposes to withdraw it.
+ * The caller must not use the ticket again. */
 void ticket_abort(struct cluster *cluster, struct ticket *ticket, enum err err);
 
 /* Answers the request of a DECIDED ticket with its outcome. The ticket then becomes HOLDING or is freed. */
@@ -152,30 +158,30 @@ void ticket_give(struct cluster *cluster, struct ticket *ticket);
 /* Marks a HOLDING ticket as LOST and notifies the holder. Does nothing in any other state. */
 void ticket_lose(struct cluster *cluster, struct ticket *ticket);
 
-/* Returns a hash of the user and the names of a claim with `latest`. */
+/* Returns a hash of the user id and the lock names of `event`, which must be a claim with the option `latest`. */
 uint64_t rival_key(const struct event *event);
 
-/* Starts tracking a new ticket whose `proposal` has the option `latest`. Holds the ticket back for one batch, and sets
- * the time after which another mount's competing request makes it fail. */
+/* Sets up ticket::race for a new request with the option `latest`. The request is held back for one batch. It fails if,
+ * more than CLUSTER_TIE_MS after it was made, this host learns of another mount's request that it would replace. */
 void race_begin(struct cluster *cluster, struct ticket *ticket, const struct proposal *proposal);
 
-/* Releases the queued requests with the option `latest` that were held back (RACE_HELD). They may be sent in the batch
- * after the one that is being built. */
+/* Call this when a batch has been built. The requests with the option `latest` that were held back from that batch
+ * (RACE_HELD) may then go into the following one. */
 void races_start(struct cluster *cluster);
 
-/* Fails with ERR_LOG each request with the option `latest` that is not in the log yet, if another mount may have
- * committed a newer request for the same user and names. */
+/* Fails with ERR_LOG each uncommitted request with the option `latest` that could replace a newer request, made by the
+ * same user for the same locks on another mount. */
 void rivals_run(struct cluster *cluster);
 
 /* After the grant of hold `id`, delays the next batch briefly: the new holder will probably send another request. Does
  * nothing if a process waits for the lock. */
 void gather_grant(struct cluster *cluster, uint64_t id);
 
-/* Decides whether the next batch may still wait for more proposals, now that `event` has been queued. `first` is true if the
- * queue was empty before. */
+/* Decides whether to delay the next batch to collect more proposals, now that `event` has been queued. `first` is true
+ * if the queue was empty before. */
 void gather_propose(struct cluster *cluster, const struct event *event, bool first);
 
-/* Returns true if the queue has waited long enough for more proposals. */
+/* Returns true if the host should stop collecting proposals for the next batch, and send it. */
 bool gather_is_over(struct cluster *cluster);
 
 /* Delays the answer to `request` until this host has applied every batch committed so far, so that the process sees current
