@@ -1,5 +1,4 @@
-/* A growable array with items of one type. As in struct text, a failed allocation sets the flag `failed`, which stays
- * set. */
+/* Provides a growable array with items of one type. A failed allocation sets the array's flag `failed`, which stays set. */
 #ifndef CORE_ARRAY_H
 #define CORE_ARRAY_H
 
@@ -7,8 +6,8 @@
 
 #include "text.h"
 
-/* Declares an array. All zeros is an empty one. `at` is owned, `room` is in bytes, and `failed` is as in struct text.
- * The macros below evaluate their arguments more than once. */
+/* Declares an array of `type`. A zeroed array is empty. `at` points to the allocated items, `room` is their capacity in
+ * bytes, and `failed` is true once an allocation has failed. The macros below evaluate their arguments more than once. */
 #define ARRAY(type)                                                                                \
 	struct {                                                                                   \
 		type *at;                                                                          \
@@ -16,12 +15,12 @@
 		bool failed;                                                                       \
 	}
 
-/* Visits each item by its address. The body must not add any. */
+/* Loops over an array, with `item` pointing to each item in turn. The loop's body must not add items. */
 #define array_each(item, array)                                                                    \
 	for (__typeof__(*(array)->at) *item = (array)->at;                                         \
 		item && item < (array)->at + (array)->count; item++)
 
-/* Makes room for `more` items. Returns false if there is no memory, or was none before. */
+/* Makes room for `more` items. Returns false if this allocation or an earlier one has failed. */
 #define array_reserve(array, more)                                                                 \
 	((array)->at = array_grow((array)->at, &(array)->room, &(array)->failed,                   \
 		 (array)->count + (more), sizeof(*(array)->at)),                                   \

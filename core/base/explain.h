@@ -1,5 +1,4 @@
-/* Explains in words what is wrong with a refused name or spec. The parsers of spec.c are faster, and give no
- * explanation. */
+/* Explains in words why a lock's name or options are invalid. The parsers of spec.c are faster, but give no explanation. */
 #ifndef CORE_EXPLAIN_H
 #define CORE_EXPLAIN_H
 
@@ -12,8 +11,8 @@ struct text;
  * written, if the text is a valid name. */
 bool name_explain(const char *text, size_t len, struct text *why);
 
-/* Writes into `why` what is wrong with the spec of a lock, or with that of a lease if `lease` is true. Returns false,
- * with nothing written, if the spec is valid for spec_parse() or lease_parse(). */
+/* Writes into `why` what is wrong with the `NAME@OPTIONS` of a lock, or of a lease if `lease` is true. Returns false,
+ * with nothing written, if the text is valid. */
 bool spec_explain(const char *text, size_t len, bool lease, struct text *why);
 
 /* Writes into `why` what is wrong with a name or `PREFIX*`. Returns false if pattern_check() accepts the text. */

@@ -1,11 +1,12 @@
-/* How `lokt guard` marks a request as a run that will report its outcome. If such a hold ends without one, its job is in
- * trouble. The mark needs no further request and does not change the path. A file that uses it must include <fcntl.h>. */
+/* Defines the open(2) flags by which `lokt guard` promises to report its job's exit code or signal. If the hold ends
+ * without that report, the job counts as failed. Flags cost no extra request, and leave the lock's path unchanged. A
+ * file that uses them must include <fcntl.h>. */
 #ifndef CORE_GUARD_FLAGS_H
 #define CORE_GUARD_FLAGS_H
 
-/* `lokt guard` opens a lock with both of these open(2) flags, to mark a run that will report its outcome. No other
- * program asks for both. Neither flag has an effect on a lock's descriptor, and a daemon before version 0.6.0 ignores
- * them. Together with O_NONBLOCK they include IDLE_FLAGS of idle.h. */
+/* `lokt guard` opens a lock with both of these open(2) flags, to promise that it will report how its job ends. No other
+ * program passes both. They do not affect the descriptor, and a daemon before version 0.6.0 ignores them. Note that
+ * GUARD_FLAGS | O_NONBLOCK contains IDLE_FLAGS of idle.h. */
 #define GUARD_FLAGS (O_DSYNC | O_ASYNC)
 
 #endif

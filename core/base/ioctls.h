@@ -1,25 +1,25 @@
-/* The commands of ioctl(2) that the mount knows. A file that uses them must include <sys/ioctl.h>. */
+/* Defines the ioctl(2) commands that a mount accepts. A file that uses them must include <sys/ioctl.h>. */
 #ifndef CORE_IOCTLS_H
 #define CORE_IOCTLS_H
 
-/* RENEWAL_IOCTL renews a hold without a write, for a read-only view of the mount. Its argument is the text that would be
- * written, with a NUL, in a buffer of RENEWAL_SIZE bytes. */
+/* RENEWAL_IOCTL renews a hold where write(2) cannot, as on a read-only bind mount. Its argument is a buffer of
+ * RENEWAL_SIZE bytes with the text that would be written, ended by a NUL. */
 #define RENEWAL_SIZE 320
 #define RENEWAL_IOCTL _IOW('L', 0xe1, char[RENEWAL_SIZE])
 
-/* Asks whether a mount is a single host. It succeeds only outside a cluster, and since version 0.3.0. The ioctl takes one
- * FUSE request, while reading the status takes seven. */
+/* Asks whether a mount runs without a cluster. The ioctl succeeds if so, since version 0.3.0. It costs one FUSE request,
+ * while reading the status costs seven. */
 #define SINGLE_IOCTL _IO('L', 0xe2)
 
-/* Asks whether a newly started daemon waits for the outcomes of orphans, which are holds from a mount that is gone. It
- * succeeds only on a single host after version 0.4.0. The process that reports an outcome then need not keep the hold's
- * descriptor. */
+/* Asks whether a new daemon will wait for the exit codes of jobs that got their locks from an earlier mount. If so, a
+ * process need not keep the hold's descriptor open until it has reported the exit code. The ioctl succeeds only outside
+ * a cluster, and after version 0.4.0. */
 #define AWAITS_IOCTL _IO('L', 0xe3)
 
-/* Asks how long a hold is still safe. It works on the file `renew`, after version 0.4.0. The argument is "NAME@token=N"
- * with a NUL. The ioctl fails with ESTALE if that hold has ended. Otherwise a cluster's host returns the milliseconds
- * until it gives up its session, and a single host fails with ENOTTY. The ioctl changes nothing, and never waits for the
- * cluster's state to be loaded. */
+/* Asks how much longer a holder can rely on its lock. Call it on the file `renew`, with the string "NAME@token=N". It
+ * fails with ESTALE if that hold has ended. Otherwise it returns the milliseconds until the host must give up its
+ * session, or fails with ENOTTY if there is no cluster. The ioctl changes nothing, and never waits for the cluster's
+ * state to be loaded. Versions up to 0.4.0 lack it. */
 #define TERM_IOCTL _IOW('L', 0xe4, char[RENEWAL_SIZE])
 
 #endif

@@ -1,4 +1,4 @@
-/* The names of the files in jobs/. See spec.h. */
+/* Parses the names of the files in jobs/. See spec.h. */
 #include <string.h>
 
 #include "err.h"

@@ -1,4 +1,4 @@
-/* Parses what Linux and systemd write. The callers read the files. */
+/* Parses text formats of Linux and systemd, such as the lines of /proc/PID/mountinfo. The callers read the files. */
 #ifndef CORE_LINUX_H
 #define CORE_LINUX_H
 

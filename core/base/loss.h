@@ -1,4 +1,4 @@
-/* The ways in which a state directory can lose its log, as loktfs and lokt doctor name them. */
+/* Names the ways in which a state directory can lose its audit log, for the messages of loktfs and `lokt doctor`. */
 #ifndef CORE_LOSS_H
 #define CORE_LOSS_H
 

@@ -1,20 +1,21 @@
-/* What loktfs and lokt doctor advise where the right to mount or unmount is missing. */
+/* Defines the advice that loktfs and `lokt doctor` print when a user is not allowed to mount or unmount. */
 #ifndef CORE_MOUNT_ADVICE_H
 #define CORE_MOUNT_ADVICE_H
 
-/* Advice for mounting in a container. It names all three flags, since a container that lacks one usually lacks the others
- * too. */
+/* Advice for mounting in a container. It names all three flags that `docker run` needs, since a container that lacks one
+ * usually lacks the others too. */
 #define ADVICE_CONTAINER                                                                           \
 	"a container needs --device /dev/fuse --cap-add SYS_ADMIN --security-opt "                 \
 	"apparmor=unconfined, or privileged: true in Kubernetes"
 
 #define ADVICE_DEVICE "as root, run modprobe fuse and chmod 666 /dev/fuse; " ADVICE_CONTAINER
 
-/* no_new_privs makes the kernel ignore the setuid bit of fusermount3. */
+/* Advice for when no_new_privs is set, which makes the kernel ignore the setuid bit of fusermount3. */
 #define ADVICE_PRIVILEGES                                                                          \
 	"mount as root, or drop the container's no-new-privileges or the unit's NoNewPrivileges="
 
-/* fusermount3 unmounts for a user only what it finds in this file. systemd and Docker make it, but a bare root lacks it. */
+/* fusermount3 lets a user unmount only the mounts that this file lists. systemd and Docker create the file, but a
+ * minimal root file system lacks it. */
 #define MTAB "/etc/mtab"
 #define MTAB_MISSING "fusermount3 cannot unmount for a user without " MTAB
 #define ADVICE_MTAB "as root, run ln -s ../proc/self/mounts " MTAB

@@ -1,10 +1,11 @@
-/* The grammar of a spec, for the files of core/ that read one or explain what is wrong with one. */
+/* Declares the parts of the parser for specs. A spec is the text `NAME@OPTIONS` by which a user asks for a lock. Only
+ * core/ uses this header. */
 #ifndef CORE_OPTION_H
 #define CORE_OPTION_H
 
 #include "spec.h"
 
-/* A part of a text that is being read. It is not terminated. */
+/* A substring of the text that is being parsed. It does not end with a NUL. */
 struct piece {
 	const char *at;
 	size_t len;
@@ -16,13 +17,14 @@ struct piece piece_cut(struct piece text, char mark, struct piece *rest);
 
 bool piece_is(struct piece piece, const char *word);
 
-/* Orders pieces by their bytes, for qsort(3). */
+/* Compares the bytes of two struct piece, for qsort(3). */
 int piece_compare(const void *a, const void *b);
 
-/* Whether a name may contain this byte. */
+/* Returns true if a lock's name may contain this byte. */
 bool is_name_byte(char c);
 
-/* An option of a spec. Options that set the same thing share a bit of `sets`, and exclude each other. */
+/* An option that may follow the '@' in a request for a lock. Two options that share a bit of `sets` set the same thing,
+ * and so exclude each other. */
 struct option {
 	const char *word;
 	/* A description of the option's valid values, for messages; NULL if it takes no value. */
@@ -32,20 +34,20 @@ struct option {
 	int (*parse)(struct piece value, struct spec *spec);
 };
 
-/* Reads the value of `token=`. Returns OK or ERR_INVALID. */
+/* Parses the value of the option `token=` into `spec`. Returns OK or ERR_INVALID. */
 int token_parse(struct piece value, struct spec *spec);
 
-/* Parses `rest`, the options after a spec's '@', into `spec`. `rest.at` is NULL if there are no options. `folder` says
- * whose options are allowed: IN_LOCKS, IN_LEASES or IN_DECLARED. Returns OK or an error. */
+/* Parses `rest`, the OPTIONS of `NAME@OPTIONS`, into `spec`. `rest.at` is NULL if there are none. Accepts only the
+ * options that are valid in `folder`: IN_LOCKS, IN_LEASES or IN_DECLARED. Returns OK or an error. */
 int spec_options_read(struct piece rest, unsigned folder, struct spec *spec);
 
-/* Parses a whole spec, with the options that `folder` allows, such as IN_LOCKS or IN_LEASES. Returns OK or an error.
- * Unlike spec_parse(), it accepts options that conflict. */
+/* Parses a whole `NAME@OPTIONS` into `spec`. Accepts only the options that are valid in `folder`, such as IN_LOCKS.
+ * Unlike spec_parse(), it does not reject options that conflict. Returns OK or an error. */
 int spec_read(const char *text, size_t len, unsigned folder, const struct spec_defaults *defaults,
 	struct spec *spec);
 
 #define OPTIONS 20
-/* The bit in option::sets of `exit=` and `signal=`, which are only for the rm of a lease. */
+/* The bit of option::sets for the options `exit=` and `signal=`. They are valid only when a lease is released with rm. */
 #define SETS_OUTCOME 1024U
 #define IN_LOCKS 1U
 #define IN_LEASES 2U

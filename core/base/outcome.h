@@ -1,4 +1,5 @@
-/* How a job ended, as its holder reports it. An outcome is one number, so a crash cannot leave it half written. */
+/* Encodes and parses outcomes. An outcome is a job's exit code or fatal signal, as the lock's holder reports it. It is
+ * stored as one number, so a crash cannot leave it half written. */
 #ifndef CORE_OUTCOME_H
 #define CORE_OUTCOME_H
 
@@ -6,7 +7,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The encoding of an outcome. The carry and the batches of a cluster store these numbers, so they must never change. */
+/* The outcome of a job that has reported no exit code or signal. The carry and a cluster's batches store the OUTCOME_
+ * values, so they must never change. */
 #define OUTCOME_NONE 0U
 #define OUTCOME_EXIT 1U     /* exit code N, 0 to 255, is the outcome OUTCOME_EXIT + N */
 #define OUTCOME_SIGNAL 256U /* signal N, 1 to 64, is the outcome OUTCOME_SIGNAL + N */
@@ -33,8 +35,8 @@ static inline uint32_t outcome_number(uint32_t outcome)
 /* Reads `exit N` or `signal N`, with or without blanks around it. Returns OUTCOME_NONE for any other text. */
 uint32_t outcome_parse(const char *text, size_t len);
 
-/* Parses `outcome exit N` or `outcome signal N`, by which a holder has its outcome logged at once, before its hold ends.
- * Returns OUTCOME_NONE for any other text. */
+/* Parses the command `outcome exit N` or `outcome signal N`. A holder writes it to log its job's result at once, while
+ * it still has the lock. Returns OUTCOME_NONE for any other text. */
 uint32_t outcome_parse_early(const char *text, size_t len);
 
 #endif

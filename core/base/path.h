@@ -1,4 +1,5 @@
-/* The name of a lock on a file is the file's path from the mount on, such as "run/backup.lock". */
+/* Converts between the paths of files and the names of their locks. Such a name is the path relative to the mount point,
+ * such as "run/backup.lock". */
 #ifndef CORE_PATH_H
 #define CORE_PATH_H
 

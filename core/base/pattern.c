@@ -1,4 +1,4 @@
-/* Patterns, and the names of declarations and of freezes. See spec.h. */
+/* Parses and matches the patterns `NAME` and `PREFIX*`, and parses the file names in declared/ and freezes/. See spec.h. */
 #include <string.h>
 
 #include "err.h"

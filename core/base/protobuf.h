@@ -1,4 +1,4 @@
-/* The wire format of Protocol Buffers. */
+/* Encodes and decodes the wire format of Protocol Buffers. */
 #ifndef CORE_PROTOBUF_H
 #define CORE_PROTOBUF_H
 

@@ -1,6 +1,5 @@
-/* The owner label under which `lokt guard --grace` takes the lease of one run. The label is any text, then RUN_MARK, then
- * RUN_DIGITS hexadecimal digits. Such a lease is renewed for as long as its job runs, so the job has failed if the lease
- * expires. */
+/* Recognizes the leases of `lokt guard --grace` by their owner label: any text, then RUN_MARK, then RUN_DIGITS
+ * hexadecimal digits. The guard renews its lease while the job runs, so the job has failed if the lease expires. */
 #ifndef CORE_RUN_LABEL_H
 #define CORE_RUN_LABEL_H
 
@@ -11,8 +10,8 @@
 #define RUN_DIGITS 10
 #define RUN_LEN (sizeof(RUN_MARK) - 1 + RUN_DIGITS)
 
-/* Returns true if an owner label ends with RUN_MARK and RUN_DIGITS hexadecimal digits, as those of `lokt guard --grace`
- * do. */
+/* Returns true if `label` looks like the owner label of a lease of `lokt guard --grace`: it ends with RUN_MARK and
+ * RUN_DIGITS hexadecimal digits. */
 static inline bool label_has_run(const char *label)
 {
 	const size_t len = strlen(label);

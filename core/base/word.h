@@ -1,4 +1,4 @@
-/* Words that people read and type: which are safe to print, how a shell needs them, and which one was probably meant. */
+/* Checks that text is safe to print, quotes text for a shell, and finds the word that a typo was probably meant to be. */
 #ifndef CORE_WORD_H
 #define CORE_WORD_H
 

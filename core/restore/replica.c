@@ -1,7 +1,7 @@
 /* Saves the whole state of an engine for another host of its cluster, and loads it. See engine.h.
  *
- * The order of every list affects later decisions, so claims are written list by list. A claim with several names is
- * written in full at its first name, and as its id at the others. */
+ * The order of a lock's holders and waiters affects later decisions, so they are written lock by lock, in that order. A
+ * claim on several locks is written in full at its first lock, and only as its id at the others. */
 #include <string.h>
 
 #include "core/base/duration.h"

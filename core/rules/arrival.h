@@ -1,4 +1,5 @@
-/* Turns a request into a claim, and queues it. queue.h then grants or denies it. */
+/* Turns a request for a lock into a claim, and puts the claim in the lock's queue. queue.h then grants or denies the
+ * claim. */
 #ifndef CORE_ARRIVAL_H
 #define CORE_ARRIVAL_H
 
@@ -6,7 +7,8 @@
 
 struct engine;
 
-/* Grants, denies or queues a new request, or puts an interrupted one back into its place. */
+/* Grants, denies or queues a request for a lock. A request that a signal had interrupted gets its old place in the queue
+ * back. */
 void acquire(struct engine *engine, const struct event *event, struct effects *fx);
 
 /* Queues a waiter again after a restart. */

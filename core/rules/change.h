@@ -1,8 +1,8 @@
-/* Changes to the small files of run/ and files/.
+/* Checks and applies changes to the files in run/ and files/, such as creating, renaming or removing one.
  *
- * The engine first checks a change and logs it. engine_replay() then applies the record, as it does after a restart, so a
- * change that cannot be logged leaves no trace. The host appends each record and calls engine_replay() for it before it
- * sends the next event. Writes differ: the host stores the contents, and one line covers many writes. */
+ * The engine first checks a change and logs it. engine_replay() then applies the record, as it does after a restart, so
+ * a change that cannot be logged leaves no trace. The engine's host appends each record and calls engine_replay() for it
+ * before it sends the next event. Writes differ: the host stores the contents, and one line covers many writes. */
 #ifndef CORE_CHANGE_H
 #define CORE_CHANGE_H
 

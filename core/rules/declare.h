@@ -13,15 +13,15 @@
 enum err declare_check(const struct engine *engine, const struct event *event,
 	const struct dentry *at, const struct dentry *over);
 
-/* Finds a declaration that gives one of a spec's names another number of slots than the spec. Returns false if there is
- * none. */
+/* Finds a declaration that sets a different number of slots than `spec` asks for, on any of the requested names. Returns
+ * false if there is none. */
 bool declaration_resizes(
 	const struct engine *engine, const struct spec *spec, struct declaration *found);
 
 /* Returns the reason for which the declarations refuse a request for a new grant, or REASON_NONE.
  *
- * A user is refused for lack of rights only if the engine's declarations and the requester's host agree. That host sets
- * actor::barred, but may have checked against older declarations. */
+ * The requester's host sets actor::barred if the user lacks the right to take the lock. That host may have seen outdated
+ * declarations, so the user is refused only if the engine's own check agrees. */
 enum reason declared_refusal(const struct engine *engine, const struct event *event);
 
 #endif

@@ -1,16 +1,17 @@
-/* Maintains the job record of a declared watch, which is a declaration with `overdue=`. That record replaces the watches
- * that users have set on the same name.
+/* Maintains the job records of declared watches. A declared watch is a file in declared/ with `overdue=`, the longest
+ * time that a job may go without a success. It overrides the `overdue=` that users have set for the same name.
  *
- * From version 6 of the rules on, the record inherits the trouble of those users' jobs. It also stays for JOB_REMOVED_MS
- * after its file is removed, since install(1) and mv(1) remove a declaration before they create the next. */
+ * From rules version 6 on, its record inherits the failures and missed deadlines of those users' jobs. The record also
+ * stays for JOB_REMOVED_MS after the file is removed, since install(1) and mv(1) remove the old file before they create
+ * the new one. */
 #ifndef CORE_RULES_DECLARED_WATCH_H
 #define CORE_RULES_DECLARED_WATCH_H
 
 struct engine;
 struct record;
 
-/* Creates, changes or ends the job records of declared watches, after the change to declared/ in `record` was applied.
- * Call job_reserve() before that change. */
+/* Creates, updates or ends the job records of the declarations that have `overdue=`. Call this after applying `record`,
+ * a change to declared/. Call job_reserve() before applying it. */
 void watches_declare(struct engine *engine, const struct record *record);
 
 #endif

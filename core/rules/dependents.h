@@ -1,8 +1,8 @@
-/* A quick test that spares most waiters the search for a deadlock.
+/* Rules out a deadlock cheaply, so that most waiters need no full search for one.
  *
- * The search follows what a waiter waits for, through whole queues. This test goes the other way, from the holds of the
- * waiter's process to the locks whose waiters may depend on them, and visits each lock once. It never rules out a cycle
- * that the search would find, so it changes no decision. */
+ * The full search follows what a waiter waits for, through whole queues. This test goes the other way: it starts at the
+ * holds of the waiter's process, and visits once each lock whose waiters may depend on them. It never rules out a cycle
+ * that the full search would find. */
 #ifndef CORE_DEPENDENTS_H
 #define CORE_DEPENDENTS_H
 

@@ -1,10 +1,11 @@
-/* flock(2) and fcntl(2) on files and on ranges of their bytes. They are claims in the same queues as all others, with these differences:
+/* Implements flock(2) and fcntl(2) locks on files and byte ranges. They use the same queues as other locks, with these
+ * differences:
  *
  * - The lock belongs to the file, not to its name. Its name follows the file's path.
  * - An owner has at most one hold on a file. Asking again converts that hold, which keeps its token.
- * - A request that would wait behind the waiters for its own hold goes first.
- * - A request for a part waits only for holders, never for waiters.
- * - A lost hold fences the open files that it was taken through. */
+ * - An owner's request goes before the waiters that its own hold is blocking.
+ * - A request for part of a file waits only for holders, never for waiters.
+ * - Once a hold is lost, writes fail on the open files through which it was taken. */
 #ifndef CORE_FILE_LOCK_H
 #define CORE_FILE_LOCK_H
 

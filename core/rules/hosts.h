@@ -1,8 +1,8 @@
-/* The rules for claims whose process has a host, as all do in a cluster.
+/* Implements the rules that apply only in a cluster, where each claim belongs to one host.
  *
- * Only its own host can tell a process that its hold is lost, and it must do so before another process gets the lock. So the
- * TTL of such a hold never fires, and EVENT_BREAK only checks the request and answers with the id of the hold. The hold
- * ends by its host's EVENT_YIELD, or by EVENT_GONE. */
+ * A holder must learn that its lock is lost before another process gets the lock, and only the holder's own host can
+ * notify it. So the engine never ends a hold when its TTL expires, and EVENT_BREAK only checks the request and returns
+ * the hold's id. The hold ends when its host sends EVENT_YIELD, or when EVENT_GONE reports that the host is gone. */
 #ifndef CORE_HOSTS_H
 #define CORE_HOSTS_H
 

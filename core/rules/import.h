@@ -1,6 +1,5 @@
-/* Imports: a privileged user gives the engine a lease, a cooldown, a freeze or a watch from another mount, or raises the
- * engine's next token. Each imported item keeps its user, and ends at the same time of day as it would have on the other
- * mount. */
+/* Imports a lease, a cooldown, a freeze or a job's `overdue=` from another mount, or raises the next token. Only a
+ * privileged user may import. An imported item keeps its user and its wall-clock end time. */
 #ifndef CORE_IMPORT_H
 #define CORE_IMPORT_H
 
@@ -27,7 +26,7 @@ struct engine;
  * already ended, or if the engine already has it. */
 void import_apply(struct engine *engine, const struct event *event, struct effects *fx);
 
-/* Returns the version of the rules that the members in the line of an EVENT_IMPORT need. */
+/* Returns the lowest rules version that supports the item which an EVENT_IMPORT imports. */
 uint32_t import_rules(const struct event *event);
 
 /* Replays a RECORD_TOKEN_JUMP, a RECORD_IMPORT or a RECORD_COOLDOWN_IMPORT. Returns OK. Otherwise nothing has changed,

@@ -1,11 +1,11 @@
-/* Updates the records of jobs (state/job.h) from the lines of the log.
+/* Updates the records of jobs (state/job.h) from the lines of the audit log. A job's watch is its `overdue=`.
  *
- * The records follow from those lines alone. A step only decides which lines to write. jobs_note() applies each line once
- * it is logged or owed to the log, and again in a replay. So a line that is undone leaves no trace in the records. These
- * lines change them:
+ * Nothing but these lines changes a record. jobs_note() applies each line once it is logged, or kept as debt after a
+ * disk failure, and again in a replay. So a line that is undone leaves no trace in the records. The lines have these
+ * effects:
  *
  *   outcome             counts as a run if it reports a failure. The end of that hold is then not a second run
- *   the end of a hold   counts as a run, unless the grant was given back. A success or trouble creates a record
+ *   the end of a hold   counts as a run, unless the grant was given back. A success or a failure creates a record
  *   watch               creates a record or changes its watch, see watch.h
  *   deny                becomes the last refusal of a watched job unless a cooldown caused it, see watch.h
  *   thaw, unfreeze      give more time to the jobs that the freeze has kept from starting, see watch.h
@@ -19,14 +19,14 @@
 struct claim;
 struct engine;
 
-/* Updates the records of jobs for a log line of any kind. In a replay, `claim` is the hold that the line is about. For
- * the record of a step `claim` is NULL, since that record describes the hold itself. `host` is the name of record::host
- * in a cluster. Returns OK. Otherwise nothing has changed, and it returns ERR_NO_MEMORY or ERR_CORRUPT. */
+/* Updates the job records for the log line `record`, which may be of any kind. When the log is replayed, `claim` is the
+ * hold that the line is about. For a new line `claim` is NULL, since `record` then describes the hold itself. `host` is
+ * the name of record::host in a cluster. Returns OK, or ERR_NO_MEMORY or ERR_CORRUPT with nothing changed. */
 int jobs_note(struct engine *engine, const struct record *record, const struct claim *claim,
 	const char *host);
 
-/* Adds to `fx` a log record of this kind about the jobs of `names`, and returns the record. Its user, owner label and
- * process are those of the event's sender. */
+/* Adds a log record of this `kind` for the jobs called `names` to `fx`, and returns it. Copies the user, the owner label
+ * and the process from `event`. */
 struct record *job_line(
 	const struct event *event, enum record_kind kind, const char *names, struct effects *fx);
 

@@ -1,9 +1,8 @@
-/* Changes which bytes of a file a hold has locked, and logs each change. A claim is one request for a lock, and a
- * hold is a granted claim. A gain is the bytes that one request newly locked or made exclusive in an existing hold.
+/* Changes which bytes of a file a hold has locked, and logs each change.
  *
- * In a cluster, a host may return an error for a request that the engine has already granted, see claim_withdraw(). The
- * engine must then undo the gain. So a hold with byte ranges remembers its last gain until its owner locks or unlocks
- * again. A change from exclusive to shared is never taken back. */
+ * In a cluster, a host may fail a request that the engine has already granted, see claim_withdraw(). The engine must then
+ * undo that request's gain: the bytes that it newly locked or made exclusive. So a hold remembers its last gain until its
+ * owner locks or unlocks again. A change from exclusive to shared is never undone. */
 #ifndef CORE_RANGE_CHANGE_H
 #define CORE_RANGE_CHANGE_H
 

@@ -1,4 +1,4 @@
-/* The reason of a hold: free text that its holder gives once. */
+/* Parses and stores the reason for a hold: a free text that the holder may set once. */
 #ifndef CORE_REASON_H
 #define CORE_REASON_H
 

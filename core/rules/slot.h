@@ -1,4 +1,5 @@
-/* Slots: each holder of a name with `slots=N` has numbers of its own there, from 0 to N - 1: one, or as many as it takes. */
+/* Assigns slot numbers, from 0 to N - 1, to the holders of a lock with `slots=N`. A holder gets one slot, or as many as
+ * its option `take` asks for. */
 #ifndef CORE_SLOT_H
 #define CORE_SLOT_H
 

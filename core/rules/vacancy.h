@@ -1,27 +1,26 @@
-/* Vacant holds. An orphan is a hold from a mount that is gone, and it is vacant once no process has its descriptor. A
- * host that has just started keeps a vacant hold for a moment, because the outcome of its job may still arrive. No
- * request may fail because of that delay. So a try, or a waiter whose timeout has passed, waits until the vacant hold
- * ends. */
+/* Keeps requests from failing because of a vacant hold: a hold from an earlier mount whose descriptor no process has any
+ * more. A new daemon keeps such a hold briefly, because its job's exit code may still be reported. A request that would
+ * fail meanwhile, because it has `try` or has timed out, waits for the vacant hold to end instead. */
 #ifndef CORE_VACANCY_H
 #define CORE_VACANCY_H
 
 #include "core/state/claim.h"
 
-/* Marks the orphaned hold event::id as vacant: no process has its descriptor. The hold stays until the host closes it.
- * Logs nothing. */
+/* Marks the hold event::id, which is left from an earlier mount, as vacant: no process has its descriptor any more. The
+ * hold stays until the engine's host closes it. Logs nothing. */
 void orphan_vacate(struct engine *engine, const struct event *event);
 
-/* Returns true if a claim may stay past its deadline. That is so for a vacant hold, and for a waiter that may get its
- * lock when a vacant hold ends. */
+/* Returns true if a claim must not expire yet, although its time is up. This applies to a vacant hold, whose descriptor
+ * no process has any more, and to a waiter that may get its lock when such a hold ends. */
 bool vacancy_spares(const struct claim *claim);
 
-/* Postpones by a moment the deadline of a claim for which vacancy_spares() is true, so that the claim is checked
- * again. */
+/* Postpones the expiry of a claim by AGAIN_MS, after which the claim is checked again. Call this if vacancy_spares() is
+ * true. */
 void vacancy_await(struct engine *engine, struct claim *claim);
 
-/* Returns the oldest waiter that was kept past its deadline for a vacant hold, but for which vacancy_spares() is now
- * false. Returns NULL if there is none. The caller must fail that waiter at once, or it would keep a later try from a
- * free lock. */
+/* Returns the oldest waiter whose timeout vacancy_await() has postponed, but for which vacancy_spares() is no longer
+ * true. Returns NULL if there is none. The caller must fail that waiter at once, or it would make a later request with
+ * `try` fail on a free lock. */
 struct claim *vacancy_waited_in_vain(struct engine *engine);
 
 #endif

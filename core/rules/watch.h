@@ -1,6 +1,6 @@
-/* The watches of jobs. A watch is the longest time that a job may go without a success. This file sets and imports
- * watches, and moves a job's deadline after a freeze. From version 6 of the rules on, a job that has failed or is overdue
- * stays so through each of these changes. See jobs.h for when a line is applied. */
+/* Sets and imports the watches of jobs, and moves a job's deadline after a freeze. A watch is the option `overdue=`: the
+ * longest time that a job may go without a success. From rules version 6 on, setting or importing a watch does not make
+ * a failed or overdue job healthy. jobs.h says when these changes are applied. */
 #ifndef CORE_RULES_WATCH_H
 #define CORE_RULES_WATCH_H
 
@@ -9,35 +9,36 @@
 struct engine;
 struct job;
 
-/* Adds a RECORD_WATCH to `fx` if the request has `overdue=` and that creates or changes a watch. If the log cannot take
- * the line now, the line is owed to the log. */
+/* Adds a RECORD_WATCH to `fx` if the request's option `overdue=` is new for its job, or has a new value. If the log
+ * cannot be written now, the line is kept as debt. */
 void watch_ask(struct engine *engine, const struct event *event, struct effects *fx);
 
-/* Adds a RECORD_WATCH to `fx` for a watch that is imported from another mount. A job that is already watched keeps its
- * overdue_ms. The job gets the imported trouble, unless it has that trouble already or has succeeded since. Returns OK,
- * ERR_INVALID or ERR_LIMIT. */
+/* Imports a job's `overdue=` from another mount, by adding a RECORD_WATCH to `fx`. A job that already has an `overdue=`
+ * keeps its value. The line also carries the job's failure or missed deadline, unless the job has that here too or has
+ * succeeded since. Returns OK, ERR_INVALID or ERR_LIMIT. */
 enum err watch_import(struct engine *engine, const struct record *record, struct effects *fx);
 
 /* Returns true if a RECORD_WATCH is valid. */
 bool watch_ok(const struct record *record);
 
-/* Applies a RECORD_WATCH to `job`, the record of the line's user. The job must have a watch already, or its user must
- * have room for one more. */
+/* Applies a RECORD_WATCH to `job`: sets its `overdue=`, and copies any imported failure or missed deadline. If the job
+ * has no `overdue=` yet, job_has_room() must be true for its user. */
 void watch_note(struct engine *engine, struct job *job, const struct record *record);
 
-/* Copies into a job's record the failure and the missed deadline, if any, that a RECORD_WATCH has imported from another
- * mount. Does not change the job's watch. */
+/* Copies into `job` the failure and the missed deadline, if any, that a RECORD_WATCH has imported from another mount.
+ * Leaves job::overdue_ms unchanged. */
 void trouble_import(struct job *job, const struct record *record);
 
-/* Sets a job's watch: the job is overdue after `overdue_ms` without a success. */
+/* Sets a job's `overdue=`, so that the job is overdue after `overdue_ms` without a success. */
 void watch_set(struct engine *engine, struct job *job, uint64_t overdue_ms, int64_t now_ms);
 
-/* Applies a RECORD_DENY: notes the denial as the last refused start of each watched job that it concerns. */
+/* Applies a RECORD_DENY. For each watched job that was denied its lock, saves the time and the reason in the job's
+ * record. */
 void refusal_note(struct engine *engine, const struct record *denial);
 
-/* Applies a RECORD_THAW or RECORD_UNFREEZE to the watched jobs. If a job's deadline passed during the freeze, its new
- * deadline is overdue_ms after the last start that the freeze refused. This waits for the freeze's end, since that time
- * is not known earlier. Until then the freeze itself excuses the job. */
+/* Extends the deadlines of watched jobs when a freeze ends (RECORD_THAW or RECORD_UNFREEZE). A job whose deadline passed
+ * during the freeze is now due overdue_ms after the last start that the freeze refused. That start is known only once
+ * the freeze has ended. Until then, the freeze itself keeps the job from counting as unhealthy. */
 void thaw_note(struct engine *engine, const struct record *record);
 
 #endif

@@ -1,5 +1,5 @@
-/* Writes to the files of run/ and files/. The host stores the contents. The engine counts the writes to each file and
- * logs them at most once a second, because thousands of lines would fill the history within minutes. */
+/* Counts the writes to each file in run/ and files/, and logs them at most once a second. One line per write would fill
+ * the retained log within minutes. The engine's host stores the contents. */
 #ifndef CORE_WRITE_H
 #define CORE_WRITE_H
 

@@ -1,5 +1,5 @@
-/* Declarations: the files in declared/. A file's name has a lock's name and its terms, such as its size. The file's write
- * bits say who may take the lock.
+/* Looks up declarations, and the rights that they give. A declaration is a file in declared/. Its name consists of a
+ * lock's name and fixed options for that lock, such as `slots=`. Its write permission bits say who may take the lock.
  *
  * The engine does not know who is in a Unix group. The requester's host looks up the one group that matters, and puts the
  * result into actor::group. */
@@ -8,8 +8,9 @@
 
 #include "node.h"
 
-#define DECLARED_SIZE_MAX 1024 /* the most bytes in a file of declared/, which has a description */
-#define TEAM_NONE UINT32_MAX   /* in place of a gid: the declaration has no team */
+/* The largest size of a file in declared/, in bytes; the file's contents describe the lock. */
+#define DECLARED_SIZE_MAX 1024
+#define TEAM_NONE UINT32_MAX /* in place of a gid: the declaration has no team */
 
 struct declaration {
 	const struct dentry *entry;
@@ -19,7 +20,8 @@ struct declaration {
 enum right {
 	RIGHT_NO,
 	RIGHT_YES,
-	/* Membership of the file's Unix group decides, and has not been looked up in actor::group. */
+	/* The right depends on whether the user is in the Unix group of the declaration's file, and the host has not
+	 * looked that up (actor::group). */
 	RIGHT_UNKNOWN,
 };
 
@@ -39,17 +41,17 @@ bool declaration_of(const struct engine *engine, const char *name, struct declar
 bool declaration_without(const struct engine *engine, const char *name,
 	const struct dentry *const gone[2], struct declaration *found);
 
-/* Returns true if a narrower declaration lies within the pattern `PREFIX*`: that of a name with this prefix, or of a
- * longer prefix. */
+/* Returns true if another declaration starts with the prefix of `pattern`, which is `PREFIX*`. For example, `db-main`
+ * and `db-eu-*` are both within `db-*`. */
 bool declaration_within(const struct engine *engine, const char *pattern);
 
 /* Advances `declaration` to the next of all declarations. Begin with a declaration::entry of NULL. Returns false at the
  * end. */
 bool declaration_next(const struct engine *engine, struct declaration *declaration);
 
-/* Returns true if the Unix group of a declaration's file does not count as its team. From version 6 of the rules on, that
- * is so if the group is 0 and others may write the file. `lokt declare --everyone` leaves the file in group 0, and
- * containers give that group to any user. */
+/* Returns true if a declaration is open to everybody, so that its file's Unix group gives no right to freeze. From rules
+ * version 6 on, that is so if the gid is 0 and others may write the file. `lokt declare --everyone` creates such files,
+ * and in a container any user may be in group 0. */
 bool declaration_is_public(const struct engine *engine, const struct declaration *declaration);
 
 /* Returns a declaration's team: the gid of the Unix group whose members may freeze its names. Returns TEAM_NONE if there
@@ -57,7 +59,8 @@ bool declaration_is_public(const struct engine *engine, const struct declaration
 uint32_t declaration_team(const struct engine *engine, const struct declaration *declaration);
 
 /* Returns true if the same declaration governs `a` and `b`, or if none governs either. Each is a name or `PREFIX*`. From
- * version 6 of the rules on, two declarations count as the same if their files have the same owner and the same team. */
+ * version 6 of the rules on, two declarations count as the same if their files have the same owner, and the same Unix
+ * group may freeze their names. */
 bool governors_agree(const struct engine *engine, const char *a, const char *b);
 
 /* Returns whether a user may take the locks that a declaration governs. */
@@ -67,7 +70,8 @@ enum right right_to_take(const struct declaration *declaration, const struct act
 enum right right_to_freeze(const struct engine *engine, const struct declaration *declaration,
 	const struct actor *who);
 
-/* Returns true if a user has an admin's rights over all these names: it is privileged, or owns their declarations. */
+/* Returns true if a user has an admin's rights over all of `names`. The user must be root, an admin or the mount's
+ * owner, or must own the declaration of each name. */
 bool actor_governs(const struct engine *engine, const struct actor *who, const char *names);
 
 #endif

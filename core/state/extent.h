@@ -1,11 +1,10 @@
-/* An extent has the byte ranges that a hold has locked in a file, and the open files through which they were locked.
- * A claim is one request for a lock, and a hold is a granted claim. A conversion is a further lock request by the owner
- * of an existing hold. A batch is a group of events that are written to the log together.
+/* Keeps the extent of a hold on a file: the locked byte ranges, and the open files through which they were locked.
  *
  * A hold counts once against its user's LIMIT_HOLDS. Each further range and each further open file counts once more.
  *
- * If a batch cannot be logged, the engine undoes the batch's conversions but keeps its unlocks. So until the batch
- * ends, a converted hold has a second set of ranges, the fallback. */
+ * The engine logs events in batches. If a batch cannot be logged, the engine undoes the locks that it added to existing
+ * holds (conversions), but keeps its unlocks. So until the batch ends, such a hold has a second set of ranges to return
+ * to, the fallback. */
 #ifndef CORE_EXTENT_H
 #define CORE_EXTENT_H
 

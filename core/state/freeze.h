@@ -1,7 +1,7 @@
-/* The table of freezes, and which of them apply to a name. rules/freeze.h says who may set them.
+/* Stores the freezes, and finds those that apply to a name. rules/freeze.h says who may set them.
  *
- * A freeze is on a name, a path, `PREFIX*` or FREEZE_ALL. Each freeze label makes a separate freeze, so one name can have
- * several. A freeze's key is the name of its file in freezes/, see struct freeze_key. */
+ * A freeze is on a name, a path, `PREFIX*` or FREEZE_ALL. One name can have several freezes, which are told apart by a
+ * label. A freeze's key is the name of its file in freezes/, see struct freeze_key. */
 #ifndef CORE_STATE_FREEZE_H
 #define CORE_STATE_FREEZE_H
 
@@ -16,21 +16,21 @@ struct freeze {
 	struct tree_node by_key; /* link in engine::wide_by_key, if `lock` is NULL */
 	struct lock *lock; /* the frozen lock; NULL if the freeze is on a prefix or on everything */
 	struct freeze_key key;
-	/* A freeze on a prefix skips the names that other teams have declared, see governors_agree(). */
+	/* True if this freeze on `PREFIX*` skips the names that other teams have declared. See governors_agree(). */
 	bool spares;
 	uint32_t uid; /* the user who last set the freeze */
 	int32_t pid;
-	uint32_t host; /* the host of `pid`, as process_id::host */
+	uint32_t host; /* in a cluster, the number of the host on which `pid` runs */
 	uint64_t ttl_ms;
 	int64_t since_wall_ms, until_wall_ms;
-	/* When the freeze began, in ms since 1970. Unlike since_wall_ms, it stays at a renewal from version 6 of the
-	 * rules on. */
+	/* When the freeze began, in ms since 1970. From rules version 6 on, renewing the freeze resets since_wall_ms but
+	 * not this. */
 	int64_t began_ms;
 	char owner[OWNER_MAX + 1];
 	char reason[DETAIL_MAX + 1]; /* the reason that the user gave for the freeze; "" for none */
 };
 
-/* The order of engine::wide_by_key. `key` is a struct freeze_key. */
+/* The comparison function of the tree engine::wide_by_key. `key` is a struct freeze_key. */
 int freeze_compare(const void *key, const struct tree_node *node);
 
 /* Returns the freeze with exactly this key, or NULL. */
@@ -39,7 +39,8 @@ struct freeze *freeze_find(const struct engine *engine, const struct freeze_key 
 /* Returns the freeze whose file in freezes/ has this name, or NULL. */
 struct freeze *freeze_named(const struct engine *engine, const char *file);
 
-/* Returns the freeze with this key, which is created without a deadline if there is none. Returns NULL without memory. */
+/* Returns the freeze with this key. If there is none, creates one that has no end time yet. Returns NULL if out of
+ * memory. */
 struct freeze *freeze_get(struct engine *engine, const struct freeze_key *key);
 
 /* Removes and frees a freeze. */
@@ -53,7 +54,8 @@ void freeze_touch(struct engine *engine, const struct freeze *freeze);
  * that has ended. */
 bool freeze_covers(const struct engine *engine, const struct freeze *freeze, const char *name);
 
-/* Steps through the freezes that apply to a name or a path. Begin with NULL. Returns NULL at the end. */
+/* Returns the next freeze after `freeze` that applies to `name`, or NULL at the end. Pass a `freeze` of NULL to get the
+ * first. `name` may also be a file's path. */
 const struct freeze *freeze_next(
 	const struct engine *engine, const char *name, const struct freeze *freeze);
 
@@ -65,12 +67,13 @@ const struct freeze *freeze_shown(const struct engine *engine, const char *name)
  * freeze on any other hard link of that file. */
 const struct freeze *freeze_of(const struct engine *engine, const struct lock *lock);
 
-/* Returns true if a user may bypass this freeze by naming its freeze label in the option `ignore`. The user needs the
- * right to lift the freeze, or the right to freeze under a declaration that covers all the frozen names. */
+/* Returns true if a user may take locks despite this freeze, by giving the freeze's label in the option `ignore`. The
+ * user must be allowed to lift the freeze, or one declaration must give the user the right to freeze all the frozen
+ * names. */
 bool freeze_may_pass(
 	const struct engine *engine, const struct freeze *freeze, const struct actor *who);
 
-/* Returns true if a freeze keeps a waiter from its grant. */
+/* Returns true if a waiter cannot get its lock because of a freeze. */
 bool claim_frozen(const struct engine *engine, const struct claim *claim);
 
 /* Returns true if a waiter bypasses a freeze on one of its names, by its option `ignore`. Such a waiter goes before the

@@ -1,34 +1,37 @@
-/* Computes whether a job is healthy at one moment. The views show this verdict, and the rules use it to keep trouble or
- * to acknowledge it.
+/* Computes whether a job is healthy, failed or overdue at a given time. Both the status files and the engine's rules use
+ * the result.
  *
- * `mount_uid` is the uid of the mount's owner, whose freezes count like root's. A rule that applies a log line does not
- * know that uid, and passes 0. */
+ * `mount_uid` is the uid of the mount's owner, whose freezes excuse an overdue job as root's do. Code that applies a log
+ * line does not know that uid, and passes 0. */
 #ifndef CORE_HEALTH_H
 #define CORE_HEALTH_H
 
 #include "job.h"
 
-/* The verdict on a job. All members are 0 or false if the job has no watch. */
+/* The health of a job. All members are 0 or false if the job is not watched, that is, has no `overdue=`. */
 struct health {
 	int64_t due_ms; /* the time after which the job is overdue, in ms since 1970 */
 	bool overdue;
-	/* The job is overdue, but that is no trouble, since a freeze keeps it from running. */
+	/* True if the job is overdue, but is not reported as unhealthy for that, because a freeze keeps it from running. */
 	bool excused;
-	bool acked; /* an acknowledgement is in force */
+	/* True if a user has acknowledged the job's failure or lateness within the last job::overdue_ms. */
+	bool acked;
 	bool trouble;
 };
 
-/* Returns the verdict on a job at `now_ms`. It also depends on the present freezes and holds. */
+/* Returns the health of a job at `now_ms`, taking the current freezes and holds into account. */
 struct health job_health(
 	const struct engine *engine, const struct job *job, int64_t now_ms, uint32_t mount_uid);
 
-/* Returns true if one of these names has a watched job for this user, and a run of that job holds the name. */
+/* Returns true if a watched job is running under any of `names`, that is, holds that lock now. Only the jobs of the user
+ * `uid` count, and those whose `overdue=` comes from a declaration. */
 bool jobs_are_running(const struct engine *engine, const char *names, uint32_t uid);
 
 /* The functions below read only the job's record and the declarations, so a rule may use them while it applies a log
  * line. */
 
-/* Returns true if a run has failed since the last success, or a run of `lokt guard` has ended without an outcome. */
+/* Returns true if a run has failed since the job's last success. A run of `lokt guard` that reported no exit code or
+ * signal counts as failed. */
 bool job_has_failed(const struct job *job);
 
 /* Returns true if `now_ms` and `moment_ms` are at most job::overdue_ms apart. Returns false for a `moment_ms` of 0, which
@@ -43,14 +46,14 @@ int64_t job_due(
 bool job_is_overdue(
 	const struct engine *engine, const struct job *job, int64_t now_ms, uint32_t mount_uid);
 
-/* Returns true if a freeze that the user `uid` has set can excuse this job. Not every freeze can: any holder may freeze a
- * name that is not declared, and must not hide the trouble of another user's job that way. */
+/* Returns true if a freeze set by the user `uid` counts as an excuse for this job being overdue. Any holder may freeze a
+ * name that is not declared, and must not be able to hide another user's overdue job that way. */
 bool job_heeds(
 	const struct engine *engine, const struct job *job, uint32_t uid, uint32_t mount_uid);
 
-/* Returns the deadline that a job missed during a freeze, which lasted from `began_ms` to `end_ms`. An acknowledgement
- * postpones that deadline. Returns 0 if the deadline is outside the freeze, or if no freeze has refused a start of the
- * job since `began_ms`. */
+/* Returns the deadline that a job missed during a freeze from `began_ms` to `end_ms`. Returns 0 if the deadline is
+ * outside that period, or if no freeze has refused to let the job start since `began_ms`. If a user has acknowledged the
+ * job's state, the deadline is at least overdue_ms after that. */
 int64_t job_ran_out(const struct engine *engine, const struct job *job, int64_t began_ms,
 	int64_t end_ms, uint32_t mount_uid);
 

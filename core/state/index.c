@@ -1,4 +1,5 @@
-/* See index.h. Each index key has a tree of marks. A mark also sums up the marks below it, as in an interval tree. */
+/* Implements index.h with one tree per index key. Each node (struct mark) also summarizes its subtree, as in an interval
+ * tree. */
 #include "index.h"
 
 #include <stdlib.h>

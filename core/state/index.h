@@ -1,9 +1,8 @@
-/* An index over the holders and waiters of one lock, so that a search need not visit them all. A claim is one
- * request for a lock: a waiter until it is granted, then a hold or holder. A pool is a lock with numbered slots.
+/* Indexes the holders and waiters of one lock, so that a search need not visit them all.
  *
- * The index is only a cache. Each search first adds any missing claims to the index of its own index_key.
- * If the lock has a single claim or memory is short, the search walks the lock's whole list instead. So the caller must
- * check that each returned claim really matches. */
+ * The index is only a cache. Each search first adds any claims that are missing under the index_key that it uses. If the
+ * lock has a single claim or memory is short, the search walks the lock's whole list instead. So the caller must check
+ * that each returned claim really matches. */
 #ifndef CORE_INDEX_H
 #define CORE_INDEX_H
 

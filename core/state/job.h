@@ -1,4 +1,6 @@
-/* The records of jobs. A job is the runs of one name by one user. rules/jobs.h says what changes a record. */
+/* Stores one record for each job. A job is all runs under one lock name by one user. A job is watched if it has
+ * `overdue=`, the longest time that it may go without a success. A declared watch is a file in declared/ with
+ * `overdue=`. rules/jobs.h says what changes a record. */
 #ifndef CORE_JOB_H
 #define CORE_JOB_H
 
@@ -9,16 +11,17 @@
 struct engine;
 struct user;
 
-/* How long the record of a job without a watch is kept after the job's last run. */
+/* How long a job's record is kept after its last run, if the job has no `overdue=`. */
 #define JOB_KEEP_MS (30LL * 24 * 3600 * 1000)
 
-/* How long the job record of a declared watch is kept after its file is removed, in case the name is declared again. */
+/* How long a job's record is kept after its declaration with `overdue=` is removed, in case the name is declared again. */
 #define JOB_REMOVED_MS 60000
 
-/* The pseudo uid under which the job record of a declared watch is stored. That record has the runs of all users. */
+/* The pseudo uid of a job whose `overdue=` comes from a declaration. Such a job has one record for the runs of all
+ * users. */
 #define JOB_DECLARED UINT32_MAX
 
-/* The letters in job_past::runs, for a run that succeeded, failed, or ended without an outcome. */
+/* The letters in job_past::runs, for a run that succeeded, failed, or reported no exit code or signal. */
 #define RUN_SUCCEEDED 's'
 #define RUN_FAILED 'f'
 #define RUN_UNTOLD 'u'
@@ -26,35 +29,40 @@ struct user;
 /* The record of a job. Its points in time are in milliseconds since 1970, and 0 stands for never. */
 struct job {
 	struct tree_node by_key;
-	/* Links in jobs::unwatched and user::unwatched. A job with a watch is in neither list. */
+	/* Links in the lists jobs::unwatched and user::unwatched. A job that has `overdue=` is in neither list. */
 	struct list of_all, of_user;
 	struct user *user;
-	uint64_t overdue_ms; /* the watch: the longest time without a success; 0: none */
-	int64_t changed_ms;  /* when the watch was first set or changed since the last success */
-	/* For a declared watch, the lowest token whose grant counts as a run; 0 for any other job. */
+	/* The longest time that the job may go without a success; 0 if the job is not watched. */
+	uint64_t overdue_ms;
+	/* The time of the first change to `overdue_ms` since the job's last success, or 0. */
+	int64_t changed_ms;
+	/* If a declaration sets this job's `overdue=`, only grants with at least this token count as runs. 0 for any
+	 * other job. */
 	uint64_t first_token;
 	struct job_past past;
 	struct {
 		int64_t ended_ms;
 		uint64_t token, held_ms;
 		uint32_t outcome; /* the last run's exit code or signal, encoded as in outcome.h */
-		enum reason reason; /* why the last run's hold was pruned, if it was */
+		/* Why the daemon released the last run's lock by itself (auto-prune), if it did. */
+		enum reason reason;
 		char owner[OWNER_MAX + 1];
 	} last; /* the job's last run; valid only if past.runs is not empty */
 	char name[];
 };
 
 struct jobs {
-	struct tree by_key;    /* all struct job, sorted by name and then by uid */
-	struct list unwatched; /* the jobs without a watch, in the order of their last runs */
+	struct tree by_key; /* all struct job, sorted by name and then by uid */
+	/* The jobs that have no `overdue=`, in the order of their last runs. */
+	struct list unwatched;
 	uint32_t watches;
-	/* Number of log lines that have put a watched job in trouble, see engine_alarms(). */
+	/* Number of log lines that have made a watched job unhealthy. See engine_alarms(). */
 	uint64_t alarms;
 	/* The record that job_reserve() has allocated in advance, or NULL; freed with the table. */
 	struct job *spare;
 	/* The members below copy the settings as of the last log line that was applied. engine::settings may be newer. */
-	bool kept;      /* the version of the rules keeps records of jobs */
-	bool version_6; /* the version of the rules is 6 or later */
+	bool kept;      /* true if the rules version is 5 or later, so that job records are kept */
+	bool version_6; /* true if the rules version is 6 or later */
 	uint32_t user_max, total_max;
 };
 
@@ -65,61 +73,64 @@ void jobs_finish(struct engine *engine);
 /* Returns the record of a job, or NULL. */
 struct job *job_find(const struct engine *engine, const char *name, uint32_t uid);
 
-/* Returns the record of the watch that is declared for a name, or NULL. */
+/* Returns the job record of `name` if a declaration sets `overdue=` for that name. Otherwise returns NULL. */
 struct job *job_declared(const struct engine *engine, const char *name);
 
-/* Returns the job record whose watch covers this user's runs of a name: that of the declared watch, or else the user's
- * own. Returns NULL if there is no watch. */
+/* Returns the watched job that counts the runs of `name` by the user `uid`, or NULL. A job whose `overdue=` comes from a
+ * declaration takes precedence over the user's own. */
 struct job *job_watched(const struct engine *engine, const char *name, uint32_t uid);
 
-/* Returns the uid of a job's user. For a declared watch, returns the owner of its file in declared/. */
+/* Returns the uid of a job's user. If the job's `overdue=` comes from a file in declared/, returns that file's owner. */
 uint32_t job_uid(const struct engine *engine, const struct job *job);
 
-/* Returns true for the record of a declared watch that was removed. It has no watch, and no user sees it. */
+/* Returns true if a job's record is kept only in case its removed declaration comes back. Users do not see such a
+ * record. */
 static inline bool job_is_hidden(const struct job *job)
 {
 	return job->past.former_ms != 0;
 }
 
-/* Steps through the records of a name, or with NULL of all names. Begin with a `job` of NULL. Returns NULL at the end. */
+/* Returns the next job record after `job` that has this `name`, or NULL at the end. A NULL `name` matches all records.
+ * Pass a `job` of NULL to get the first. */
 struct job *job_after(const struct engine *engine, const char *name, const struct job *job);
 
-/* Returns the next job record after `job` that matches `key` and is neither hidden nor stale. A NULL `key` matches all
- * records. Begin with a `job` of NULL. Returns NULL at the end. */
+/* Returns the next job record after `job` that matches `key` and is visible to users, or NULL at the end. A NULL `key`
+ * matches all records. Pass a `job` of NULL to get the first. */
 struct job *job_shown_after(const struct engine *engine, const struct job_key *key,
 	const struct job *job, int64_t now_ms);
 
-/* Returns true if a record has no watch, and its last run or its removal is too long ago. It then counts as gone. */
+/* Returns true if a job's record has expired, and so counts as deleted. A job without `overdue=` expires JOB_KEEP_MS
+ * after its last run, or JOB_REMOVED_MS after the removal of its declaration. */
 bool job_is_stale(const struct job *job, int64_t now_ms);
 
-/* Returns true if max_jobs allows a user one more job record. Records without a watch do not count, since they can be
+/* Returns true if the limit max_jobs allows a user one more job record. Only watched jobs count, since the others can be
  * evicted. */
 bool job_has_room(const struct engine *engine, uint32_t uid);
 
-/* Makes room for `newest`, the job record that was just added. Removes stale records, and then the oldest records without
- * a watch until max_jobs is met. job_has_room() must be true. */
+/* Makes room for `newest`, the job record that was just added. Removes expired records, and then the oldest unwatched
+ * jobs while the limit max_jobs is exceeded. job_has_room() must be true. */
 void jobs_evict(struct engine *engine, const struct job *newest, int64_t now_ms);
 
 /* Returns an empty job record that is not in the table. Pass it to job_enter() or to free(3). Returns NULL if there is no
  * memory. */
 struct job *job_alloc(struct engine *engine, const char *name);
 
-/* Allocates all that one declared watch needs, so that job_declare() cannot fail. Returns false without memory. */
+/* Allocates memory in advance, so that the next job_declare() cannot fail. Returns false if out of memory. */
 bool job_reserve(struct engine *engine);
 
-/* Adds the job record of a declared watch to the table, and returns it. Call job_reserve() before, and job_watch()
- * next. */
+/* Creates and returns the job record for a declaration with `overdue=`. Call job_reserve() first, and job_watch()
+ * afterwards. */
 struct job *job_declare(struct engine *engine, const char *name, uint64_t first_token);
 
 /* Adds a record from job_alloc() to the table, as the newest. The table must have no record for this name and user
  * yet. */
 void job_enter(struct engine *engine, struct job *job, struct user *user);
 
-/* Moves a job to the end of the lists of unwatched jobs after a run, so that it is evicted last. Does nothing to a
- * watched job. */
+/* Marks a job as the most recently run, so that its record is evicted last. Does nothing to a watched job, which is
+ * never evicted. */
 void job_touch(struct engine *engine, struct job *job);
 
-/* Sets job::overdue_ms. With 0 it ends the watch. */
+/* Sets job::overdue_ms, the longest time that the job may go without a success. With 0 the job is no longer watched. */
 void job_watch(struct engine *engine, struct job *job, uint64_t overdue_ms);
 
 /* Removes and frees a record. */

@@ -1,4 +1,4 @@
-/* See member.h. The table of members. */
+/* Defines the table of the members (JSON fields) that a log record can have. See member.h. */
 #include "member.h"
 
 static const char *const mode_words[] = {"exclusive", "shared"};

@@ -1,4 +1,4 @@
-/* The members of a line of the log, for record.c alone. */
+/* Describes the members (JSON fields) of the audit log's lines. Only record.c uses this table. */
 #ifndef CORE_MEMBER_H
 #define CORE_MEMBER_H
 
@@ -6,7 +6,7 @@
 
 #include "record.h"
 
-/* How a member of struct record is written in a log line. These types need a word:
+/* How a member of struct record is written in a log line. The less obvious types are:
  *
  *   TYPE_END    locker::tail, written as the number of the last byte
  *   TYPE_EXIT   record::exit, written as the exit code
@@ -36,15 +36,16 @@ enum type {
 	TYPE_SETTINGS
 };
 
-/* Bits of member::kinds. */
+/* Returns the bit that stands for a kind of record in the mask member::kinds. */
 #define BIT(kind) (1ULL << (kind))
 #define ALL (BIT(RECORD_KINDS) - 1)
-#define NAME BIT(60)   /* an object in a checkpoint: another name of a file */
-#define FILES BIT(61)  /* an object in a checkpoint: a file in run/ or files/ */
-#define HOLD BIT(62)   /* an object in a checkpoint: a hold */
-#define FREEZE BIT(63) /* an object in a checkpoint: a freeze */
+/* The bit of member::kinds for a further name (hard link) of a file in a checkpoint. */
+#define NAME BIT(60)
+#define FILES BIT(61)  /* the bit of member::kinds for a file of run/ or files/ in a checkpoint */
+#define HOLD BIT(62)   /* the bit of member::kinds for a hold in a checkpoint */
+#define FREEZE BIT(63) /* the bit of member::kinds for a freeze in a checkpoint */
 
-/* The offset of a member. */
+/* Returns the offset of a member in struct record. */
 #define AT(member) offsetof(struct record, member)
 
 /* How one member of struct record is written and read. */
@@ -55,15 +56,16 @@ struct member {
 	enum type type;
 	size_t offset;
 	uint64_t kinds; /* bit mask of the kinds of record that have this member, see BIT() */
-	bool optional;  /* left out when zero, empty or TIME_NONE */
+	bool optional;  /* true if the member is not written when it is zero, empty or TIME_NONE */
 	const char *const *word;
 	size_t words;
 };
 
-/* The words for the kinds of record, and for reasons. */
+/* The strings that the log uses for each enum record_kind and each enum reason. */
 extern const char *const kind_words[RECORD_KINDS], *const reason_words[REASONS];
 
-/* All members in the order in which they are written. A line has only the first `line_member_count` of them. */
+/* All members of a record, in the order in which they are written. Ordinary log lines use only the first
+ * `line_member_count` entries. */
 extern const struct member record_members[];
 extern const size_t member_count, line_member_count;
 

@@ -1,5 +1,5 @@
-/* The tree of files and folders in run/, files/ and declared/. rules/change.h has the operations on this tree. The host, which is
- * the program that runs the engine, stores the files' contents.
+/* Stores the tree of files and folders in run/, files/ and declared/. rules/change.h has the operations on this tree.
+ * The engine's host stores the files' contents.
  *
  * A node is an inode, and an entry is a directory entry. "File" below includes folders and symbolic links. */
 #ifndef CORE_NODE_H
@@ -41,7 +41,8 @@ struct node_load {
 	uint64_t count, kib;
 };
 
-/* Removed files that the kernel still refers to. The host manages these nodes, and the engine's rules ignore them. */
+/* Removed files that the kernel still refers to. The engine's host manages these nodes, and the engine's rules ignore
+ * them. */
 struct node_keep {
 	struct tree nodes;
 	struct list closed; /* the removed files that are not open, the oldest first */
@@ -69,9 +70,11 @@ struct node {
 	/* If a helper program such as mkdir(1) created the file: the process that ran the helper. */
 	struct process_id patron;
 	/* Only a cluster uses the next three members, see fs/cluster/machine/machine.h. */
-	char *contents;          /* the file's `size` bytes; freed with the node */
-	uint64_t delete_pending; /* number of the batch that marked the file for removal, or 0 */
-	bool excused;            /* the file does not count towards the limits, see node_excuse() */
+	char *contents; /* the file's `size` bytes; freed with the node */
+	/* The number of the cluster's batch that marked the file for removal, or 0. */
+	uint64_t delete_pending;
+	/* True if the file does not count towards the limits on files and space; see node_excuse(). */
+	bool excused;
 	/* The host's bookkeeping for files that the kernel refers to, see fs/engine/removed.h. */
 	struct {
 		/* Where node_destroy() moves the node. If NULL, node_destroy() frees the node. */
@@ -81,13 +84,13 @@ struct node {
 		/* FUSE id of the last write to the removed file, so that a resent write is not applied twice. */
 		uint64_t request;
 		uint64_t shown; /* in a cluster: the `version` that the kernel has cached */
-		/* Nonzero if this symbolic link may be another user's trap. The value is the number of the
-		 * world-writable folder in which a lookup found the link, or MANY_FOLDERS for several. */
+		/* Nonzero if a user has looked up this symbolic link in a world-writable folder, where another user may
+		 * have put it as a trap. The value is that folder's node number, or MANY_FOLDERS for several. */
 		uint64_t planted;
-		bool removed; /* the file is no longer in the engine */
-		bool stored;  /* the removed file has a copy in the state directory */
-		bool in_run;  /* the file was in run/, which a reboot clears */
-		bool entered; /* the folder may be a process's working directory */
+		bool removed; /* true if the file has been removed from the engine */
+		bool stored;  /* true if the removed file has a copy in the state directory */
+		bool in_run;  /* true if the file was in run/, which a reboot clears */
+		bool entered; /* true if the folder may be a process's working directory */
 	} kept;
 	/* Writes are logged after a delay. These members describe the writes that are not logged yet. */
 	struct timer timer; /* when to log the writes; in engine::writes */
@@ -118,10 +121,10 @@ uint64_t node_next(const struct engine *engine);
 /* Returns the file with the lowest number above `number`, or NULL. */
 struct node *node_after(const struct engine *engine, uint64_t number);
 
-/* Returns the name of one of the three roots. */
+/* Returns the name of the root folder with this node number: run, files or declared. */
 const char *node_root_name(uint64_t number);
 
-/* Returns the number of the root that a folder lies in. */
+/* Returns the node number of the root folder (run/, files/ or declared/) that contains `folder`. */
 uint64_t node_root(const struct node *folder);
 
 /* Returns true if the folder is run/ or lies below run/. A reboot removes the files there. */
@@ -145,7 +148,8 @@ static inline uint32_t node_tame_mode(const struct node *node)
 /* Returns the link count for stat(2). */
 uint32_t node_links(const struct node *node);
 
-/* Returns the folder that has a file's first name. Returns NULL for a root and for a removed file. */
+/* Returns a node's parent folder. For a file with several hard links, uses the first. Returns NULL for run/, files/ and
+ * declared/, and for a removed file. */
 struct node *node_parent(const struct node *folder);
 
 /* Writes the path of `name` in `folder`, such as "run/a/b.lock", and returns the path's length. If the path is too
@@ -163,7 +167,8 @@ void node_lock_name(const struct node *node, char name[NAME_MAX_LEN + 1]);
 /* Returns the file whose path is the lock name `name`, or NULL. Does not follow symbolic links. */
 const struct node *node_at(const struct engine *engine, const char *name);
 
-/* nodes_init() creates the roots in a new engine. nodes_finish() frees all files when the engine is destroyed. */
+/* nodes_init() creates run/, files/ and declared/ in a new engine. nodes_finish() frees all files when the engine is
+ * destroyed. */
 void nodes_init(struct engine *engine);
 void nodes_finish(struct engine *engine);
 
@@ -171,19 +176,20 @@ void nodes_finish(struct engine *engine);
  * fail. Returns false if there is no memory. */
 bool node_reserve(struct engine *engine, const char *name);
 
-/* node_create() makes a file that has no name yet, and entry_create() gives a file the reserved name. Call
- * node_reserve() first. */
+/* node_create() makes a file that has no name yet. entry_create() gives a file the name that was passed to
+ * node_reserve(), which must be called first. */
 struct node *node_create(struct engine *engine, uint64_t number, enum node_type type, uint32_t uid);
 void entry_create(struct engine *engine, struct node *folder, struct node *node);
 
 /* Removes one name of a file. The file itself is not destroyed. */
 void entry_destroy(struct engine *engine, struct dentry *entry);
 
-/* Removes a nameless file from the engine. If `kept.keep` is set and the file is not open, moves the node to that
- * node_keep. Otherwise frees the node. */
+/* Removes a file from the engine, after its last name is gone. If the kernel still refers to the file (`kept.keep` is
+ * set) and it is not open, moves the node to `kept.keep`. Otherwise frees the node. */
 void node_destroy(struct engine *engine, struct node *node);
 
-/* Marks a file that has left the engine as removed, and adds the file to the `closed` list of its node_keep. */
+/* Keeps the node of a deleted file that the kernel still refers to: marks it as removed, and adds it to
+ * node_keep::closed. */
 void node_keep_add(struct node *node);
 
 /* Removes everything in a folder. Returns the number of names removed. */

@@ -1,5 +1,5 @@
-/* A set of byte ranges, each shared or exclusive. The ranges are sorted and do not overlap. Adjacent ranges with the
- * same mode are merged. */
+/* Implements a set of byte ranges, each shared or exclusive. The ranges are sorted and do not overlap. Adjacent ranges
+ * with the same mode are merged. */
 #ifndef CORE_RANGE_H
 #define CORE_RANGE_H
 

@@ -1,5 +1,6 @@
-/* The settings of an engine: the limits, when it checks for deadlocks, and the version of its rules. All hosts of a
- * cluster must decide alike, so settings arrive as an event and are logged, in a line and in each checkpoint. */
+/* Defines an engine's settings: its limits, the delay of its deadlock checks, and the version of its rules. All hosts of
+ * a cluster must use the same settings. So a change arrives as an event and is logged, and each checkpoint has the
+ * settings. */
 #ifndef CORE_SETTINGS_H
 #define CORE_SETTINGS_H
 
@@ -12,12 +13,17 @@ struct event;
 struct scan;
 struct text;
 
-/* The version of the engine's rules. Raise it when the same events would write different lines. Version 2 numbers slots,
- * counts hard links as files, and adds `every`, `latest`, and leases with a whole spec. Version 3 names the cooldown in a denial,
- * escapes fewer letters, and adds `take` and outcomes. Version 4 logs that a grant had `latest`, and the wait of a timeout.
- * Version 5 remembers jobs, has declarations, labels and reasons, logs a refusal for another size, and exempts root from the
- * totals on locks. Version 6 logs early outcomes, the mark of `lokt guard` and acknowledgements, and keeps a job in trouble until
- * it succeeds. It also knows the teams of declarations. fs/cluster/machine/rules.h has what each adds to a cluster. */
+/* The newest version of the engine's rules. Raise it whenever the same events would produce different log lines.
+ *
+ *   2  numbers the slots, counts hard links as files, and adds `every`, `latest` and a lock's options for leases
+ *   3  names the cooldown in a denial, escapes fewer characters, and adds `take` and the exit codes of jobs
+ *   4  logs that a grant had `latest`, and how long a request waited before it timed out
+ *   5  adds job records, declarations, labels and reasons, logs a refusal for a different number of slots, and exempts
+ *      root from the limits on all users' locks together
+ *   6  logs exit codes reported during a hold, which runs are by `lokt guard`, and acknowledgements. It keeps a job
+ *      unhealthy until it succeeds, and adds the teams of declarations
+ *
+ * fs/cluster/machine/rules.h lists what each version adds to a cluster. */
 #define RULES 6
 
 /* The defaults of max_jobs: for one user, and for all users together. A cluster begins with these values when it moves to
@@ -26,16 +32,16 @@ struct text;
 #define JOBS_OF_ALL 1024
 
 enum limit {
-	LIMIT_HOLDS,   /* descriptors that hold a lock, or have lost it */
-	LIMIT_WAITERS, /* waiters, including interrupted ones that keep their place */
-	LIMIT_LEASES,  /* leases and cooldowns */
-	LIMIT_FREEZES, /* freezes, which rules/freeze.c counts itself */
-	LIMIT_READERS, /* readers of the audit stream */
-	LIMIT_VIEWS,   /* KiB of status and directory listings kept open */
-	LIMIT_NAMES,   /* lock names in all holds and waits */
-	LIMIT_FILES,   /* files in run/ and files/, and their hard links */
-	LIMIT_SPACE,   /* KiB in the files of run/ and files/ */
-	LIMIT_JOBS,    /* records of jobs, see job.h; unlimited before version 5 */
+	LIMIT_HOLDS,   /* limits the descriptors that hold a lock, or have lost it */
+	LIMIT_WAITERS, /* limits the waiters, including interrupted ones that keep their place */
+	LIMIT_LEASES,  /* limits the leases and cooldowns */
+	LIMIT_FREEZES, /* limits the freezes, which rules/freeze.c counts itself */
+	LIMIT_READERS, /* limits the readers of the file `audit` */
+	LIMIT_VIEWS,   /* limits the KiB of status and directory listings kept open */
+	LIMIT_NAMES,   /* limits the lock names in all holds and waits */
+	LIMIT_FILES,   /* limits the files in run/ and files/, and their hard links */
+	LIMIT_SPACE,   /* limits the KiB in the files of run/ and files/ */
+	LIMIT_JOBS,    /* limits the job records of job.h, from rules version 5 on */
 	LIMITS
 };
 
@@ -65,28 +71,28 @@ void settings_write(const struct settings *settings, struct text *text);
 /* Reads the JSON object that settings_write() writes. Skips unknown members. */
 void settings_read(struct scan *scan, struct settings *settings);
 
-/* Returns true if the rules are older than version 3, and so escape JSON strings as release 0.2.0 did. Use it as
- * text::narrow for text that all hosts of a cluster must write alike. */
+/* Returns true if the rules are older than version 3, and so escape JSON strings as release 0.2.0 did. Assign the result
+ * to text::narrow wherever all hosts of a cluster must write the same bytes. */
 static inline bool settings_are_narrow(const struct settings *settings)
 {
 	return settings->rules < 3;
 }
 
-/* Returns true if the rules remember jobs. */
+/* Returns true if the engine keeps job records, as it does from rules version 5 on. */
 static inline bool settings_have_jobs(const struct settings *settings)
 {
 	return settings->rules >= 5;
 }
 
-/* Returns true if the rules have all that version 6 adds. */
+/* Returns true if the rules version is 6 or later. */
 static inline bool settings_have_version_6(const struct settings *settings)
 {
 	return settings->rules >= 6;
 }
 
-/* Returns the limit on all users together that applies to a request by `uid`. From version 5 of the rules on it is
- * UINT32_MAX for root, so that other users cannot stop root's jobs. Files and imports are checked against `limits.total`
- * itself. */
+/* Returns the value of `limit` for all users together, as it applies to a request by `uid`. From rules version 5 on,
+ * root gets UINT32_MAX, so that other users cannot block root's jobs. The checks for files and imports read
+ * `limits.total` directly, and so also limit root. */
 static inline uint32_t settings_total(
 	const struct settings *settings, uint32_t uid, enum limit limit)
 {

@@ -1,5 +1,5 @@
-/* The few functions of state.h and engine.h that state/ and rules/ call too. They are here, since those folders may not
- * call engine.c. */
+/* Implements the few functions of state.h and engine.h that the code in state/ and rules/ needs. That code may not call
+ * engine.c. */
 #include "state.h"
 
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* The records of jobs as users read them. Each has the verdict of state/health.h for view::now. */
+/* Formats the job records for users, as JSON and as metrics. Each job's health is computed for the time view::now. */
 #ifndef CORE_VIEW_JOBS_H
 #define CORE_VIEW_JOBS_H
 
@@ -8,11 +8,11 @@
  * names. */
 void view_jobs(const struct view *view, const char *name, struct text *text);
 
-/* Writes each name that has a record, ended by a NUL. */
+/* Writes each name that has a job record, followed by a NUL. */
 void view_job_names(const struct view *view, struct text *text);
 
-/* Stores the uid that `ls -l` shows for the file jobs/`name`, which is the user of its first job record. Returns false if
- * the file has no record. */
+/* Sets `*uid` to the owner that `ls -l` shows for the file jobs/`name`: the user of the first job with that name.
+ * Returns false if there is no such job. */
 bool view_job_owner(const struct view *view, const char *name, uint32_t *uid);
 
 /* Writes the gauges of the watched jobs in Prometheus's text format. */

@@ -6,7 +6,8 @@
 
 struct claim;
 
-/* Writes the member "ranges", unless the claim is on names or has a whole file in one mode. */
+/* Writes a claim's byte ranges as the JSON field "ranges". Writes nothing if the claim is not for a file, or locks the
+ * whole file in one mode. */
 void ranges_write(const struct claim *claim, struct text *text);
 
 #endif

@@ -1,4 +1,4 @@
-/* The rights of the user who reads the status of a name. Clients take them from here, and have no copy of the rules. */
+/* Adds to a lock's status the rights of the user who reads it, so that clients need not compute those rights themselves. */
 #ifndef CORE_VIEW_READER_H
 #define CORE_VIEW_READER_H
 
@@ -10,13 +10,13 @@ struct freeze;
 /* The user who reads a status, as the engine's host knows that user. */
 struct reader {
 	uint32_t uid;
-	bool privileged; /* the user is the mount's owner, an admin, or root */
+	bool privileged; /* true if the user is the mount's owner, an admin, or root */
 	bool (*in_group)(void *context, uint32_t gid);
 	void *context;
 };
 
-/* Writes the JSON member "role": what the reading user is under a declaration, such as "member" or "stranger". Writes
- * nothing if view::reader is NULL. */
+/* Writes the JSON field "role": the role that a declaration gives the reading user, such as "member" or "stranger".
+ * Writes nothing if view::reader is NULL. */
 void view_role(const struct view *view, const struct declaration *declaration, struct text *text);
 
 /* Writes the JSON member "may": whether the reading user may "lift" a freeze, "pass" it, or do "none" of these. Writes

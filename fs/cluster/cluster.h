@@ -1,4 +1,4 @@
-/* The daemon's interface to one host of a cluster. README.md in this folder explains the protocol and its terms.
+/* Declares the functions by which the daemon takes part in a cluster. README.md in this folder explains the protocol.
  *
  * This code does no I/O and reads no clock itself. The daemon passes in requests and etcd's replies, and then calls
  * cluster_run().
@@ -20,8 +20,8 @@
 #include "fs/net/etcd.h"
 
 #define CLUSTER_NAME_MAX 64
-/* How long a request may wait for etcd, unless it waits for a lock. The request then fails with ERR_LOG, but may still
- * take effect. */
+/* How long a request may wait for etcd before it fails with ERR_LOG. The failed request may still take effect. Requests
+ * that wait for a lock are exempt. */
 #define CLUSTER_PATIENCE_MS 5000
 /* A request with the option `latest` replaces its user's earlier waiter for the same lock. Two such requests that are
  * made within this time count as simultaneous, and the order of their commits decides which is the newer one. */
@@ -29,10 +29,11 @@
 
 struct cluster;
 
-/* The last mount that joined the cluster from this state directory. If the cluster's log shows that another mount joined later
- * with the same host id, then the directory was copied. */
+/* Identifies the last mount that joined the cluster from this state directory. If the cluster has seen a later join with
+ * the same host id, then the directory is a copy. */
 struct last_join {
-	uint64_t mount; /* random id of the last mount that joined; 0 if unknown */
+	/* The random id of the mount that last joined from this state directory; 0 if unknown. */
+	uint64_t mount;
 	uint64_t count; /* number of batches that the mount had applied before joining */
 };
 
@@ -41,12 +42,15 @@ struct cluster_config {
 	struct host_card card;
 	unsigned members; /* number of etcd servers that this host can call */
 	uint64_t quota;   /* etcd's space limit in bytes, used if etcd does not report one */
-	/* The settings to use if this host creates the cluster. Their `rules` is the newest rules version that this host
-	 * supports. */
+	/* The settings to use if this host creates the cluster. settings::rules is the newest rules version that this
+	 * host supports. */
 	struct settings settings;
-	bool imposes;       /* true if `settings` are to replace an existing cluster's too */
+	/* True if `settings` also replace the settings of a cluster that already exists. */
+	bool imposes;
 	bool keeps_history; /* true if this host must never compact etcd's old revisions */
-	bool ephemeral;     /* true to delete this host's run/ files after its last session */
+	/* True if this host never comes back. The files that it has created in run/ are then deleted after its last
+	 * session. */
+	bool ephemeral;
 	/* Number and hash of the last line in this host's audit log. `seq` is 0 if the audit log is empty. */
 	struct chain_head logged;
 	uint64_t token;     /* fencing token of the audit log's last grant; 0 if unknown */
@@ -72,18 +76,18 @@ struct cluster_ops {
 	 * are missing between the end of the audit log and these lines. */
 	void (*lines)(void *context, struct bytes lines, const struct chain_head *head, bool gap);
 	/* Reports that the host has loaded the state from etcd and replaced its lock engine. The daemon must drop its
-	 * pointers into the old engine, and count its open files again in the new one. */
+	 * pointers into the old engine, and tell the new engine which files are open. */
 	void (*reloaded)(void *context);
-	/* Saves what the next mount must know in the state directory: membership::persisted, the host's id and its last
-	 * join. Called when any of these has changed. */
+	/* Writes membership::persisted, the host's id and its last join to the state directory, for the next mount.
+	 * Called when any of them has changed. */
 	void (*remember)(void *context);
 	/* Logs a message for the operator. `priority` is as in syslog(3). */
 	void (*say)(void *context, int priority, const char *text);
 	void *context;
-	/* Keeps a new holder from reading stale file contents. Returns true once this host's caches show all writes that
-	 * came before the grant. The host delays the grant's answer until then, and asks again in each cluster_run().
-	 * `edits` is the number of writes to all files so far. The callback may keep its progress for this grant in
-	 * `*turn`, which starts at 0. May be NULL if the host has no caches. */
+	/* Returns true once this host's caches show all file writes that came before a grant, so that the new holder
+	 * reads nothing stale. The host delays the grant's answer until then, and asks again in each cluster_run().
+	 * `edits` is the number of writes to all files so far. `*turn` starts at 0 for each grant, and the callback may
+	 * keep its progress there. The callback may be NULL if the host has no caches. */
 	bool (*refreshed)(void *context, uint64_t edits, uint64_t *turn);
 };
 
@@ -100,8 +104,8 @@ enum cluster_state {
 	CLUSTER_ENDED,    /* the host has left permanently; cluster_trouble() has any error */
 };
 
-/* The state of any host, as this host sees it. A silent host is overdue with its keep-alive. A host that differs has
- * computed another audit log. A host is gone once its session has ended. */
+/* The state of any host, as this host sees it. "Silent" means that its heartbeat or beat is overdue, "differs" that it
+ * has computed a different audit log, and "gone" that its session has ended. */
 enum host_state { HOST_LIVE, HOST_SILENT, HOST_DIFFERS, HOST_GONE };
 
 /* A snapshot of this host's view of the cluster, for the metrics and status.json. */
@@ -117,8 +121,9 @@ struct cluster_figures {
 	uint64_t hosts[HOST_GONE];       /* number of hosts in each host_state */
 };
 
-/* Creates a host, or returns NULL if out of memory. `membership` must survive restarts of the server. For a new mount, all
- * of it but membership::persisted must be 0. cluster_destroy() answers no request and does not end the session. */
+/* cluster_create() creates a host, or returns NULL if out of memory. `membership` must be in memory that survives a
+ * restart of the server. A new mount zeroes it, except for membership::persisted. cluster_destroy() frees the host,
+ * without answering its requests or ending its session. */
 struct cluster *cluster_create(const struct cluster_config *config, const struct cluster_ops *ops,
 	struct membership *membership);
 void cluster_destroy(struct cluster *cluster);
@@ -132,9 +137,9 @@ void cluster_destroy(struct cluster *cluster);
 bool cluster_adopt(struct cluster *cluster, uint64_t id, uint32_t session, void *request);
 bool cluster_adopt_file(struct cluster *cluster, uint64_t handle, uint32_t session);
 
-/* Ends the server's startup, so that the host can release the claims that no process has any more. A restarted server
- * must first adopt all holds, and propose all unanswered requests again with their old tickets. A new mount must call
- * this too. */
+/* Tells the host that the server's startup is complete. The host may then release the claims whose processes are gone.
+ * Every server must call this. After a restart, it must first adopt all holds, and propose all unanswered requests again
+ * with their old tickets. */
 void cluster_resume(struct cluster *cluster);
 
 /* Queues an event for the log. Returns OK if cluster_ops::answer will answer the event's request. Otherwise the caller
@@ -167,13 +172,13 @@ struct engine *cluster_engine(const struct cluster *cluster);
 /* Returns true once the state has been read from etcd. Stays false if the host ends before that. */
 bool cluster_is_loaded(const struct cluster *cluster);
 
-/* Returns true while a restarted server is still loading the state from etcd, so that requests for files should wait
- * rather than fail. Returns false if the mount has never tried to join. Also returns false if etcd seems down: the
- * session has expired, and the load has made no progress for CLUSTER_PATIENCE_MS. */
+/* Returns true if a restarted server is still loading the state from etcd, so that requests for files should wait rather
+ * than fail. Returns false for a new mount, and if etcd seems to be down: the session has expired, and the load has made
+ * no progress for CLUSTER_PATIENCE_MS. */
 bool cluster_is_reloading(const struct cluster *cluster);
 
-/* Returns true if a restarted server can keep the session of `membership` alive while it loads the state from etcd. That
- * needs version 2 or later of the cluster's protocol, already at the session's last batch. */
+/* Returns true if a restarted server can keep the session of `membership` alive while it loads the state from etcd. This
+ * is possible if the cluster already used rules version 2 or later at the session's last batch. */
 bool cluster_outlasts_load(const struct membership *membership);
 
 /* Returns this host's estimate of the cluster's time, a clock that all hosts share through the log. All times in the
@@ -192,13 +197,13 @@ uint32_t cluster_host(const struct cluster *cluster);
  * to check that the session has not expired. */
 bool cluster_holds(const struct cluster *cluster, uint64_t id);
 
-/* Iterates over this host's undecided requests that may wait for a lock. Returns the first such request after the one
- * with the claim id `*id`, and stores its claim id in `*id`. Returns NULL at the end. */
+/* Iterates over this host's pending requests that are willing to wait for a lock. Returns the first one whose claim id
+ * is above `*id`, and sets `*id` to its claim id. Returns NULL at the end. */
 void *cluster_waiter_after(const struct cluster *cluster, uint64_t *id);
 
-/* Returns true if the engine may still show a lock that a local process has released. That is so while an event without a
- * request, such as a close, is not yet applied. It is also so after a restart of the server, until the host has released
- * the claims that no process has any more. */
+/* Returns true if the engine may still show a lock that a local process has released. This happens while an event that
+ * no client waits for, such as a close, is not yet applied. It also happens after a restart of the server, until the
+ * host has released the claims whose processes are gone. */
 bool cluster_lags(const struct cluster *cluster);
 
 /* Returns this host's id and fills in `last_join`, for the daemon to save in the state directory. The id changes if this

@@ -1,4 +1,4 @@
-/* Read-only questions about the host and its cluster, for the daemon, the status and the metrics. See cluster.h. */
+/* Reports the state of this host and its cluster, for the daemon, the status and the metrics. See cluster.h. */
 #include <inttypes.h>
 #include <sys/param.h>
 

@@ -1,4 +1,4 @@
-/* This host's clocks, and its estimate of the cluster's time. See host.h. */
+/* Reads this host's clocks, and maintains its estimate of the cluster's time. See host.h. */
 #include "fs/cluster/host/host.h"
 
 #define JUMP_NS (5 * MS) /* the two clocks may differ by this between two readings */

@@ -1,4 +1,4 @@
-/* How a batch is stored in etcd. See host.h.
+/* Builds the transaction that stores a batch in etcd, and parses the stored keys. See host.h.
  *
  * One transaction writes two keys. The second key is called the batch's entry.
  *
@@ -6,7 +6,7 @@
  *	log/REVISION.HASH    the batch itself, as described in machine/batch.c
  *
  * Under version 1 of the protocol, the value of "log" is the batch itself, and there is no entry. A join and a BATCH_ASK
- * are stored both ways, since their senders cannot know which version is in force when etcd commits them.
+ * are stored in both keys, since their senders cannot know which version is in force when etcd commits them.
  *
  * A sender cannot know the etcd revision that its batch will get either. So REVISION is only the last revision that the
  * sender has seen, and the entries' mod_revision gives their order. */

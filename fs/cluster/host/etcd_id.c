@@ -1,4 +1,5 @@
-/* The id of the etcd that holds the log. A restore with a new --initial-cluster-token changes it. See host.h. Rule "etcd-id".
+/* Stores and checks etcd's cluster id, to detect a restore of etcd with a new --initial-cluster-token. See host.h, and
+ * the rule "etcd-id" in ../README.md.
  *
  * The value of the key "etcd-id" has 32 hex digits:
  *

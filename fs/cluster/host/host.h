@@ -1,4 +1,5 @@
-/* Helpers that all parts of a host share: clocks, the host's own session, calls to etcd, and the names of etcd keys.
+/* Declares the helpers that all parts of a host share: clocks, the host's own session, calls to etcd, and the names of
+ * etcd keys.
  *
  * A host is one mount, run by a server process that can be restarted. A session is a host's membership in the cluster, and
  * ends if the host is silent for a TTL. A batch is one record of the cluster's log in etcd. Each host applies the batches to
@@ -22,13 +23,16 @@ bool is_due(struct cluster *cluster, uint64_t when_ns);
 /* Returns this host's estimate of the cluster's time, as of the last clocks_read(). */
 uint64_t own_time_ns(const struct cluster *cluster);
 
-/* These keep this host's estimate of the cluster's time close to the log's time, which is the time of the last batch.
- * lead_update() adopts the log's time if the host is behind or joining, or if its own batch claimed a later time than
- * allowed.
- * lead_limit() sets an estimate that is too far ahead back when a batch starts a TTL, a cooldown or a timeout, so that
- * this host cannot cut that period short.
- * lead_trim() gradually sets back an estimate that a fast clock has put ahead. It does nothing on the three oldest hosts,
- * whose batches set the time. */
+/* These correct this host's estimate of the cluster's time, using the time of the last applied batch.
+ *
+ * lead_update() sets the estimate to that time if the host is behind or is joining, or if the cluster has capped the
+ * time that the host's own batch stated.
+ *
+ * lead_limit() sets back an estimate that is more than AHEAD_NS ahead when a batch starts a TTL, a cooldown or a
+ * timeout. This host would otherwise end that period early.
+ *
+ * lead_trim() gradually sets back an estimate that a fast clock has put ahead. It does nothing on an elder, since the
+ * elders' batches set the time. */
 void lead_update(struct cluster *cluster, const struct session *own);
 void lead_limit(struct cluster *cluster);
 void lead_trim(struct cluster *cluster);
@@ -38,8 +42,8 @@ void lead_trim(struct cluster *cluster);
 /* A host gives up its session TTL / MARGIN early, to allow for the drift between its clock and another host's. */
 #define MARGIN 10
 
-/* A beat extends this host's session deadline only by a multiple of this odd amount. A restarted server can thus tell
- * whether a beat or a batch last set the deadline. If a batch did and the log lacks that batch, etcd has lost data. */
+/* A beat moves this host's session deadline only by multiples of this unusual amount. A restarted server can thus tell
+ * whether a beat or a batch set the saved deadline. If a batch did, and etcd lacks that batch, then etcd has lost data. */
 #define BEAT_STEP_NS 999983
 
 /* Returns this host's live session in the state machine, or NULL if there is none. */
@@ -66,8 +70,8 @@ void own_enter(struct cluster *cluster, enum phase phase);
 /* Switches to a new session id for this host's next attempt to join the cluster. */
 void own_ordinal_next(struct cluster *cluster);
 
-/* These postpone the expiry of this host's session `own`. Call own_confirm() when the host's batch is in the log. Call
- * own_extend() when etcd has stored a beat that the host sent at `sent_ns` (CLOCK_BOOTTIME). */
+/* These postpone the expiry of this host's session `own`. Call own_confirm() when etcd has committed the host's batch.
+ * Call own_extend() when etcd has stored a beat that the host sent at `sent_ns` (CLOCK_BOOTTIME). */
 void own_confirm(struct cluster *cluster, const struct session *own);
 void own_extend(struct cluster *cluster, const struct session *own, uint64_t sent_ns);
 
@@ -75,9 +79,9 @@ void own_extend(struct cluster *cluster, const struct session *own, uint64_t sen
  * this when etcd has stored a keep-alive that a restarted server sent while loading the state. */
 void own_prolong(struct cluster *cluster, uint64_t deadline_ns);
 
-/* These record facts that the next server needs after a restart. own_allow_beats() records whether beats (keep-alives
- * outside the log) can keep this session alive. own_renewed() records whether a server has renewed a hold during its
- * load, and the log still lacks that renewal. */
+/* These save facts for the next server, in case this one restarts. own_allow_beats() saves whether beats can keep this
+ * session alive. own_renewed() saves whether a hold was renewed while the state was loading from etcd, and that renewal
+ * is not yet committed. */
 void own_allow_beats(struct cluster *cluster, bool allowed);
 void own_renewed(struct cluster *cluster, bool unlogged);
 
@@ -104,7 +108,7 @@ struct text *scratch_take(struct cluster *cluster);
  * range of fencing tokens, and rises with each restore of etcd. */
 void epoch_remember(struct cluster *cluster);
 
-/* Records how much of the log this host has applied, in memory that survives a restart of the server. The next server can
+/* Saves how many batches this host has applied, in memory that survives a restart of the server. The next server can
  * then detect that a restore of etcd from a backup has lost batches. */
 void progress_remember(struct cluster *cluster);
 
@@ -116,13 +120,13 @@ void cluster_meta_remember(struct cluster *cluster, const char *cluster_meta);
  * the cluster does not reuse fencing tokens. */
 void restore_remember(struct cluster *cluster);
 
-/* Saves whether the other hosts have rejected the last lines of this host's audit log. The next mount then does not mistake
- * these lines, which the cluster lacks, for a sign that etcd has lost data. */
+/* Saves whether this host's audit log ends with lines that the other hosts have outvoted. The cluster lacks those lines,
+ * and the next mount would otherwise conclude that etcd has lost data. */
 void disowned_remember(struct cluster *cluster, bool disowned);
 
-/* These give this host a new id if it is a clone, that is, if its state directory is a copy of another host's.
- * last_join_update() runs before a join. It checks whether another mount has used the id, and saves this mount as its user.
- * identity_update() runs after a batch. It switches to the new id if the cluster has found this host to be a clone. */
+/* These give this host a new id if its state directory is a copy of another host's. last_join_update() runs before a
+ * join. It checks whether another mount has joined with the id, and then saves this mount as the last to join.
+ * identity_update() runs after a batch, and changes the id if the cluster has detected the copy. */
 void last_join_update(struct cluster *cluster);
 void identity_update(struct cluster *cluster);
 
@@ -146,8 +150,8 @@ bool audit_add(struct cluster *cluster, struct bytes line, const struct chain_he
 /* Hands the buffered lines to the daemon, which appends them to this host's audit log. */
 void audit_flush(struct cluster *cluster);
 
-/* Marks a gap in this host's audit log, and resumes after the cluster's latest line. Call this if the cluster no longer has
- * lines that this host has logged, as after a restore of etcd. */
+/* Marks a gap in this host's audit log, and continues it from the cluster's latest audit line. Call this if this host
+ * has logged lines that the cluster no longer has, as after a restore of etcd. */
 void audit_restart(struct cluster *cluster);
 
 /* retry_call.c */
@@ -178,8 +182,8 @@ bool retry_call_is_due(struct cluster *cluster, const struct retry_call *retry_c
 void retry_call_send(struct cluster *cluster, struct retry_call *retry_call, struct etcd_call *call,
 	size_t size);
 
-/* Restarts the timeout of the current attempt, for when its reply may be queued behind other data. Does nothing if the
- * attempt would then go without progress for a third of the session's TTL. */
+/* Restarts the timeout of a call to etcd, whose reply may be queued behind other data. Does nothing if the new timeout
+ * would end a third of the TTL or more after the call's last progress. */
 void retry_call_defer(struct cluster *cluster, struct retry_call *retry_call);
 
 /* Returns true if `reply` completes this call. If the reply is an error for this call, schedules a retry and returns false. */
@@ -202,8 +206,8 @@ bool stuck_lasts(const struct cluster *cluster);
 /* Records that this host has made progress with etcd, so that earlier failed attempts no longer count as signs of an outage. */
 void stuck_clear(struct cluster *cluster);
 
-/* Returns an etcd transaction for the caller to fill in. Its first two comparisons guard against writing to the wrong data.
- * They fail if etcd holds a different cluster, or fewer batches than this host has applied. */
+/* Returns an etcd transaction for the caller to fill in. It already has two comparisons, which make it fail if etcd
+ * holds a different cluster, or fewer batches than this host has applied. */
 struct etcd_call txn_guarded(const struct cluster *cluster);
 
 /* pace.c */
@@ -224,7 +228,8 @@ uint64_t pace_wait(const struct cluster *cluster, uint64_t waited_ns);
 #define SESSIONS "sessions"
 #define BEATS "beats"
 
-/* The range of etcd keys that say where each cluster's checkpoints are. POINTERS_END is the exclusive end. */
+/* POINTERS is the prefix of the etcd keys that say where each cluster's checkpoints are. POINTERS_END is the exclusive
+ * end of that range of keys. */
 #define POINTERS "lokt/@checkpoints/"
 #define POINTERS_END "lokt/@checkpoints0"
 
@@ -262,12 +267,12 @@ bool etcd_id_differs(const struct etcd_reply *reply, uint64_t *restores);
 
 #define POINTER_ROOM (13 * 17 + 1)
 
-/* The checkpoint pointer: the value in etcd that names the newest checkpoint and an older one. The log is kept from the
- * older checkpoint on, so that a host that was briefly offline misses no lines of the audit log. */
+/* The checkpoint pointer: the value in etcd that names the newest checkpoint and an older one. etcd keeps all batches
+ * since the older checkpoint, so that a host that was briefly offline misses no lines of the audit log. */
 struct pointer {
 	struct mark older, newer;
-	/* True if each batch after `newer` is stored under its own key. Hosts then need no old revisions, so etcd may be
-	 * compacted. */
+	/* True if each batch after the checkpoint `newer` has its own etcd key, rather than being only an old revision
+	 * of the key "log". etcd's old revisions may then be compacted. */
 	bool complete;
 };
 
@@ -279,7 +284,7 @@ bool pointer_read(struct pointer *pointer, const struct etcd_reply *reply);
 
 #define LOG_HASH_LEN 17 /* length of a batch's hash as text: '#' and 16 hex digits */
 
-/* Identifies the last batch of a log by its batch number, its etcd revision and its hash. */
+/* Identifies the last batch of the cluster's log by its number, its etcd revision and its hash. */
 struct log_end {
 	uint64_t count;
 	int64_t revision;
@@ -291,20 +296,21 @@ struct entry_room {
 	char key[KEY_ROOM], hash[LOG_HASH_LEN + 1];
 };
 
-/* Extends a transaction so that it appends a batch to the log. Adds at most one comparison and two changes. */
+/* Extends a transaction so that it appends a batch to the cluster's log. Adds at most one comparison and two changes. */
 void txn_append(const struct cluster *cluster, struct etcd_call *call, enum batch_kind kind,
 	struct bytes bytes, struct entry_room *room);
 
-/* These parse etcd's reply for the key "log", which holds either the log's last batch or only that batch's hash.
- * log_has_hash() returns true if the key holds the hash. log_end_of() identifies the last batch in either case. */
+/* These parse etcd's reply for the key "log", which holds either the cluster's last batch or only that batch's hash.
+ * log_has_hash() returns true if the key holds the hash. log_end_of() returns the last batch's number, revision and hash
+ * in either case. */
 bool log_has_hash(const struct etcd_reply *reply);
 struct log_end log_end_of(const struct etcd_reply *reply);
 
 /* Returns true if `end` is the last batch that `machine` has applied, with the same number, revision and hash. */
 bool log_ends_with(struct log_end end, const struct machine *machine);
 
-/* Returns true if etcd has `batch` both in the key "log", where rules version 1 expects it, and under a key of its own. A
- * sender without a session stores its batch both ways, because it cannot know the cluster's version. */
+/* Returns true if etcd stores `batch` twice: in the key "log", as rules version 1 expects, and in a separate key, as
+ * later versions do. A sender without a session writes both, because it cannot know the cluster's version. */
 bool batch_is_stored_twice(const struct batch *batch);
 
 #endif

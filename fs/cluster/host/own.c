@@ -1,4 +1,4 @@
-/* This host's place in the cluster: its phase, its deadline, and whether it may grant. See host.h. */
+/* Tracks this host's phase, the deadline of its session, and whether it may grant locks. See host.h. */
 #include "fs/carry/barrier.h"
 #include "fs/cluster/host/host.h"
 

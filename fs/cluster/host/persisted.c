@@ -1,4 +1,4 @@
-/* What a host remembers for its next server, and in its state directory for its next mount. See host.h. */
+/* Saves what a host must remember across a restart of its server, or for its next mount. See host.h. */
 #include <syslog.h>
 
 #include "fs/carry/barrier.h"

@@ -1,4 +1,5 @@
-/* Sends calls to etcd, and repeats them at one member after another. See host.h. Rule "next-member". */
+/* Sends calls to etcd, and retries them at one etcd server after another. See host.h, and the rule "next-member" in
+ * ../README.md. */
 #include "fs/cluster/host/host.h"
 
 #define BYTE_NS 400 /* a call waits so much longer for each byte */

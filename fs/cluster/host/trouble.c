@@ -1,4 +1,4 @@
-/* Messages for the operator, and the last problem for the status. See host.h. */
+/* Logs messages for the operator, and keeps the last problem so that the status can show it. See host.h. */
 #include <stdio.h>
 #include <syslog.h>
 

@@ -3,7 +3,8 @@
  *
  * The oldest of these hosts reports the result in batch::beat_scan, as a list of numbers:
  *
- *	SETTLED                      the lowest report::settled of the other hosts if that lets a file be deleted, else 0
+ *	SETTLED                      the batch up to which all other hosts have answered their requests (report::settled),
+ *	                             or 0 unless that lets a removed file be deleted
  *	NUMBER SILENT_MS APPLIED     for each overdue session: its host number, the time since its last keep-alive, and the
  *	                             number of batches that it had applied by then */
 #include <inttypes.h>

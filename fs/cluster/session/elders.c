@@ -1,6 +1,6 @@
-/* Decides whether this host does the cluster's housekeeping, such as ending the sessions of silent hosts. That is the job
- * of the three oldest hosts (the elders), or of a host that stands in when they are silent. See state.h.
- * Rule "stand-in". */
+/* Decides whether this host does the cluster's housekeeping, such as ending the sessions of silent hosts. That is the
+ * job of the three oldest hosts (the elders), or of a host that stands in when they are silent. See state.h, and the
+ * rule "stand-in" in ../README.md. */
 #include <sys/param.h>
 
 #include "fs/cluster/session/state.h"

@@ -1,8 +1,8 @@
-/* Keeps the proposals that have left the queue until a batch has brought them into the log. See state.h.
+/* Keeps the proposals that this host is sending, until etcd has committed them in a batch. See state.h.
  *
- * If one member of etcd refuses a batch as too large, another may still accept a copy of it. So the host sends an empty batch
- * with the same serial number. If the empty one lands, the host resends the proposals in smaller batches. A proposal that is too
- * large by itself fails. */
+ * If one etcd server refuses a batch as too large, another may still accept a copy of it. So the host sends an empty
+ * batch with the same serial number, since only one of the two can be committed. If the empty one is, the host resends
+ * the proposals in smaller batches. A proposal that is too large by itself fails. */
 #include "fs/cluster/session/state.h"
 
 /* Returns the bytes of the first proposals that fit into `most`. It is at least one, if there is any. */

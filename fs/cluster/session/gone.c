@@ -1,4 +1,4 @@
-/* Ends the sessions of silent hosts. See state.h. Rules "deadline" and "beat-scan". */
+/* Ends the sessions of silent hosts. See state.h, and the rules "deadline" and "beat-scan" in ../README.md. */
 #include "fs/cluster/session/state.h"
 
 /* The comparison fails if the silent host has committed a batch or a beat that this host has not seen yet. */

@@ -1,10 +1,10 @@
-/* After its join, a host waits for the three oldest hosts to answer with a batch before it grants locks. See state.h.
+/* Makes a host that has just joined wait until the elders have each answered with a batch, before it grants locks. See
+ * state.h.
  *
- * The answers bring the cluster's time and the hashes of the other hosts' audit logs. They also rule out a restore of
- * etcd from a backup, after which a silent host may still have a hold that the log has lost. A host that has seen a batch
- * which etcd has lost never answers in its old session. So an answer proves that the log is complete as far as the
- * answering host had read it. The answer also vouches for a silent host, but only if the answering host's session began
- * before the silent host's last batch. */
+ * The answers bring the cluster's time and the hashes of the other hosts' audit logs. They also show that no restore of
+ * etcd has lost a hold that some host still has. A host that has seen a lost batch never answers in its old session, so
+ * an answer proves that etcd has all the batches that its sender has read. One host's answer can replace that of a
+ * silent host, if the answering host's session began before the silent host's last batch. */
 #include <sys/param.h>
 
 #include "fs/cluster/session/state.h"

@@ -1,9 +1,8 @@
 /* Keeps the session alive with beats (keep-alives outside the log) while a restarted server loads the state from etcd.
- * See session.h. Rule "load-beat".
+ * See session.h, and the rule "load-beat" in ../README.md.
  *
- * The server cannot follow the log yet, so it would not see its session end. The comparisons in the beat's transaction
- * must therefore rule out each way in which the log ends a session. The beat's value is empty, and reports no
- * progress. */
+ * The server cannot read new batches yet, so it would miss a batch that ends its session. Each beat's transaction
+ * therefore checks that the session has not ended in any way. The beat's value is empty, and reports no progress. */
 #include "fs/cluster/session/state.h"
 
 #define LOAD_BEATS 10              /* in one TTL */

@@ -1,4 +1,4 @@
-/* This host's own session: how it advances from a join to serving, and how it is lost. See session.h. */
+/* Takes this host's session from its join to serving, and handles the loss of the session. See session.h. */
 #include <sys/param.h>
 #include <syslog.h>
 

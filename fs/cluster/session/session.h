@@ -1,4 +1,4 @@
-/* Gets a session and keeps it: joins, commits batches, sends beats, and ends the sessions of silent hosts. */
+/* Declares the functions that join the cluster, commit batches, send beats, and end the sessions of silent hosts. */
 #ifndef FS_CLUSTER_SESSION_SESSION_H
 #define FS_CLUSTER_SESSION_SESSION_H
 

@@ -1,4 +1,5 @@
-/* Private state and functions of session/, which joins the cluster, commits batches and keeps the session alive.
+/* Declares the private state and functions of session/, which joins the cluster, commits batches and keeps the session
+ * alive.
  *
  * A session is a host's membership in the cluster, and ends if the host is silent for a TTL. The parameter `own` is this
  * host's session. The server is this host's loktfs process, and a session can outlive a restart of the server. A batch is
@@ -21,11 +22,11 @@
 
 /* State of this host's attempt to join the cluster. */
 struct join {
-	/* Guards against a late batch from the server that ran before a restart. The new server serves only once a batch
-	 * with this serial number is in the log, because etcd then rejects the old server's copy. 0 until known. */
+	/* The serial number of the batch that a restarted server must commit before it serves, or 0 until known. The
+	 * previous server may still have a batch with that number in flight, and etcd accepts only one of the two. */
 	uint64_t fence;
-	/* The server that ran before a restart may have told clients of the leases granted up to this batch number. The new
-	 * server withdraws a later lease if no client still waits for it. */
+	/* The number of the last batch whose leases the previous server may have confirmed to clients. After a restart,
+	 * the new server releases any lease from a later batch that no client is waiting for. */
 	uint64_t inherited;
 	uint64_t join_sync_ns; /* when this host began to wait for others to answer its join */
 	/* True if the server started without an audit log and has not served yet. Such a host cannot detect a restore of
@@ -35,8 +36,8 @@ struct join {
 	bool etcd_id_stored;
 	uint64_t losses;  /* number of sessions that this server has lost */
 	uint64_t lost_ns; /* when the last session was lost, or else when the server started */
-	/* True from the loss of a session until etcd answers a read. The host sends no join meanwhile, because a join that
-	 * is held up inside etcd would carry an outdated time. */
+	/* True from the loss of a session until etcd answers a read. The host sends no join until then, because a join
+	 * that waits inside a stalled etcd would be committed with an outdated timestamp. */
 	bool probes;
 	/* True if the host must delay its next join because it has found that etcd's servers have different logs. */
 	bool barred;
@@ -45,7 +46,7 @@ struct join {
 	uint64_t quiet_ns;
 };
 
-/* The batch that this host has sent but not yet seen in the log. At most one batch is in flight at a time. */
+/* The batch that this host has sent to etcd but has not yet seen committed. At most one batch is in flight at a time. */
 struct flight {
 	struct retry_call retry_call;
 	struct text bytes; /* the encoded batch; empty if none is in flight */
@@ -54,7 +55,8 @@ struct flight {
 	struct text proposals; /* encoded proposals that this batch or a later one must carry */
 	size_t taken, most;    /* bytes of proposals in this batch, and the limit per batch */
 	uint64_t refused_ns;   /* when this host sent a batch that etcd found too large, or 0 */
-	bool silent;           /* true if an uncommitted proposal has no client waiting for it */
+	/* True if `proposals` includes an event that no client waits for, such as a close. */
+	bool silent;
 };
 
 /* The beat that this host has in flight. A beat is a keep-alive outside the log, and is never in flight beside a batch. */
@@ -67,13 +69,13 @@ struct own_beat {
 	uint64_t wary_ns;
 	uint64_t sure_ns; /* when this host sent the last beat that extended its session */
 	char value[BEAT_LEN + 1];
-	struct log_end end; /* the end of the log when etcd stored the beat */
+	struct log_end end; /* the last batch that etcd had when it stored the beat */
 	/* True if this host may send beats: the cluster's rules version supported them when the host built its last
 	 * batch. */
 	bool allowed;
 };
 
-/* The last beat that a new server has sent during its load. */
+/* The last beat that a restarted server has sent while loading the state from etcd. */
 struct load_beat {
 	struct retry_call retry_call;
 	uint64_t deadline_ns; /* the session's new deadline if etcd stores this beat */
@@ -87,7 +89,7 @@ struct beat_scan {
 	uint64_t count; /* number of batches that were applied when the scan began */
 	uint64_t began_ns, ended_ns;
 	int64_t next; /* etcd revision at which the next page of beats begins */
-	bool untold;  /* true if this host has yet to publish the result in a batch */
+	bool untold;  /* true if this host has yet to publish the scan's result in a batch */
 };
 
 /* This host's attempt to end the session of a host that has been silent for a whole TTL. */
@@ -150,22 +152,22 @@ void commit_drop(struct cluster *cluster);
 bool flight_load(struct cluster *cluster, struct bytes *load);
 
 /* Call this when etcd rejects the batch in flight as too large. The host then sends an empty batch with the same serial
- * number. An earlier attempt to send the large batch may still be pending at another etcd server. The log accepts each
- * serial number only once, so that attempt cannot succeed once the empty batch is in the log. */
+ * number. An earlier attempt to send the large batch may still be pending at another etcd server. Each serial number can
+ * be committed only once, so that attempt fails once the empty batch is committed. */
 void flight_refuse(struct cluster *cluster);
 
-/* Discards the proposals that this host's last batch carried, once that batch is in the log. If etcd refused the batch as
- * too large, keeps them to be resent in smaller batches. A proposal that is too large by itself fails. If that proposal was
- * to release a lock, the session ends instead. */
+/* Discards the proposals that this host's last batch carried, once that batch is committed. If etcd refused the batch as
+ * too large, keeps them to be resent in smaller batches. A proposal that is too large by itself fails. If that proposal
+ * was to release a lock, the session ends instead. */
 void flight_settle(struct cluster *cluster, const struct session *own);
 
-/* Discards the proposals that were taken for sending but are not in the log yet. Called when the session ends. */
+/* Discards the proposals that were taken for sending but are not committed yet. Called when the session ends. */
 void flight_forget(struct cluster *cluster);
 
 /* beat.c */
 
-/* Keeps an idle session alive by sending a beat or scheduling an empty batch. Returns false if a beat shows that etcd has
- * a different log, so that the host must load the state again. */
+/* Keeps an idle session alive by sending a beat or scheduling an empty batch. Returns false if a beat shows that etcd's
+ * batches differ from those that this host has applied. The host must then load the state again. */
 bool beat_run(struct cluster *cluster, const struct session *own);
 
 /* beat_receive() handles etcd's reply to the beat in flight. beat_drop() cancels that beat. */
@@ -177,9 +179,9 @@ void beat_drop(struct cluster *cluster);
 /* Returns when this host sent the last batch or beat that extended the session's deadline. */
 uint64_t counted_ns(const struct cluster *cluster, const struct session *own);
 
-/* Returns when this host may regard all older hosts as silent and take over their housekeeping. A host is silent after half
- * its TTL without a batch. A time in the future is only a lower bound. The result is later if etcd was recently slow to
- * store this host's beat. */
+/* Returns the earliest time at which this host may take over the housekeeping from the older hosts. That is when each
+ * has sent no batch for half its TTL, but not before own_beat::wary_ns. If the result is in the future, the real time
+ * may be later still. */
 uint64_t elders_silent_ns(const struct cluster *cluster, const struct session *own);
 
 /* Returns true if this host is an elder, or stands in for the elders because all older hosts are silent. Such a host sends
@@ -191,8 +193,8 @@ bool own_presides(const struct cluster *cluster, const struct session *own);
 uint64_t rank_ns(
 	const struct cluster *cluster, const struct session *own, const struct session *without);
 
-/* Returns how long this host waits before a task that any host could do: RANK_NS for each older session other than
- * `without`. If this host stands in for silent elders, the delay is at most ELDERS * RANK_NS. */
+/* Returns rank_ns(), the delay before this host does a task that any host could do. If this host has taken over from
+ * silent elders, caps the delay at ELDERS * RANK_NS. */
 uint64_t turn_ns(
 	const struct cluster *cluster, const struct session *own, const struct session *without);
 

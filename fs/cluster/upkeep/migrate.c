@@ -1,9 +1,10 @@
 /* Migrates a cluster from version 1 of the protocol, so that it no longer needs etcd's history of old revisions.
  * See upkeep.h.
  *
- * Under version 1 a batch has no key of its own, so it exists only in etcd's history. A host sends such batches until it
- * has seen the version rise. Once all hosts have reported seeing the rise, a checkpoint replaces those batches. That
- * checkpoint is stored with pointer::complete set, which allows etcd to be compacted. */
+ * Under version 1 each batch overwrites the key "log", so earlier batches exist only in that history. A host sends such
+ * batches until it has seen the cluster switch to a later version. Once all hosts have reported seeing the switch, a
+ * checkpoint replaces those batches. That checkpoint is stored with pointer::complete set, which allows etcd to be
+ * compacted. */
 #include "fs/cluster/upkeep/state.h"
 
 void migration_begin(struct cluster *cluster, const struct pointer *pointer)

@@ -1,4 +1,5 @@
-/* Private state and functions of upkeep/, which stores checkpoints and limits the space that the cluster uses in etcd.
+/* Declares the private state and functions of upkeep/, which stores checkpoints and limits the space that the cluster
+ * uses in etcd.
  *
  * A batch is one record of the cluster's log. A checkpoint is a snapshot of the state that replaces the batches before it,
  * and is stored in parts. The checkpoint pointer is the etcd key that names the stored checkpoints. A revision is etcd's

@@ -1,5 +1,5 @@
-/* The interface of upkeep/, which limits the space that the cluster uses in etcd. It stores checkpoints, deletes the
- * batches that they replace, compacts etcd's history, and monitors etcd's quota. */
+/* Declares the interface of upkeep/, which limits the space that the cluster uses in etcd. It stores checkpoints,
+ * deletes the batches that they replace, compacts etcd's history, and monitors etcd's quota. */
 #ifndef FS_CLUSTER_UPKEEP_UPKEEP_H
 #define FS_CLUSTER_UPKEEP_UPKEEP_H
 
@@ -26,9 +26,9 @@ void upkeep_view(const struct cluster *cluster, struct text *text);
 
 /* checkpoint.c */
 
-/* Call this after applying `batch`. Computes a checkpoint if the batch has made one due and this host must store or check
- * it. Also notes whether `sender` reports the same hash for the checkpoint that this host wants to store. `differs` is
- * true if a live host's audit log differs from this host's. From rules version 2 on, no report counts then. */
+/* Call this after applying `batch`. Computes a checkpoint if one is now due and this host must store or verify it. Also
+ * notes whether `sender` confirms the hash of the checkpoint that this host is about to store. From rules version 2 on,
+ * confirmations are ignored if `differs` is true, meaning that a live host's audit log differs from this host's. */
 void checkpoint_note(struct cluster *cluster, const struct session *sender,
 	const struct batch *batch, bool differs);
 
@@ -46,18 +46,18 @@ uint64_t checkpoint_hash(const struct cluster *cluster);
 
 /* migrate.c */
 
-/* Resets the progress of the migration from rules version 1, which stored batches only in etcd's history. `pointer` is
- * the checkpoint pointer that a load has just read, and says whether the cluster still needs that history. */
+/* Initializes the state of the migration from rules version 1, which kept batches only in etcd's old revisions. Call
+ * this with the checkpoint pointer just loaded from etcd, which says whether those revisions are still needed. */
 void migration_begin(struct cluster *cluster, const struct pointer *pointer);
 
-/* Records whether batch number `count` may exist only in etcd's history, so that no compaction loses it. `has_entry` is
- * true if the batch also has an etcd key of its own. `before` has the protocol features that were in force before the
- * batch. */
+/* Notes whether batch number `count` may exist only as an old revision in etcd, which a compaction would delete.
+ * `has_entry` is true if the batch is also stored under a separate key. `before` is the rules that were in force before
+ * the batch. */
 void migration_note(
 	struct cluster *cluster, uint64_t count, bool has_entry, const struct rules *before);
 
-/* Returns true if this host should send a batch to advance the migration from rules version 1. The batch either
- * reports that this host has seen the version rise, or asks for the checkpoint that ends the migration. */
+/* Returns true if this host should send a batch to advance the migration from rules version 1. The batch either reports
+ * that this host has seen the switch to a later version, or asks for the checkpoint that ends the migration. */
 bool migration_needs_batch(const struct cluster *cluster, const struct session *own);
 
 /* quota.c */
@@ -65,11 +65,11 @@ bool migration_needs_batch(const struct cluster *cluster, const struct session *
 /* Adds a batch of `len` bytes to the estimate of the space that is in use in etcd. */
 void quota_note(struct cluster *cluster, size_t len);
 
-/* Returns true if files must not grow, to leave etcd's last room to the heartbeats. */
+/* Returns true if space in etcd is so short that files must not grow. The remaining space is reserved for heartbeats. */
 bool quota_is_tight(const struct cluster *cluster);
 
-/* Returns true if `reply` answers this host's query about etcd's space. A single etcd server answers that query, so the
- * reply's revision may be out of date. */
+/* Returns true if `reply` answers this host's query about etcd's free space. One etcd server answers that query without
+ * a quorum, so the revision in the reply may be outdated. */
 bool quota_awaits(const struct cluster *cluster, const struct etcd_reply *reply);
 
 #endif
