@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Three members of etcd and three hosts on this machine, and a lock that passes from host to host.
-# All of it runs on the loopback interface and in a temporary directory, and is removed at the end.
+# Starts three etcd members and three Lokt hosts on this machine, and passes a lock from host to host. All of it runs on
+# the loopback interface and in a temporary directory, and is removed at the end.
 #
 #	cluster.sh                show it
 #	cluster.sh COMMAND…       then run a command, such as bash, beside the mounts a/, b/ and c/

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Three nodes on this machine, and a web page where you kill one and watch the others carry on.
+# Runs a cluster of three nodes on this machine, and a web page where you kill one and watch the others carry on.
 #
 #	playground.sh [start|stop|status|clean] [--port 8080] [--dir DIR]
 #

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# When the build fails, tools/quickstart and tools/install show the compiler's error, and blame only a version that is too old.
+# Checks that when the build fails, tools/quickstart and tools/install show the compiler's error. They may blame the
+# version of a dependency only if it really is too old.
 set -u
 tools=$(realpath "$(dirname "$0")/../tools")
 T=$(mktemp -d) && cd "$T" || exit 1

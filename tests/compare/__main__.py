@@ -1,4 +1,4 @@
-"""See __init__.py. Prints a line for each fault, and exits with 1 if there is one."""
+"""Runs the comparison that __init__.py describes. Prints a line for each fault, and exits with 1 if there is any."""
 import subprocess
 import sys
 from collections.abc import Iterator

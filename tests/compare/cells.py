@@ -1,4 +1,5 @@
-"""The table: who calls the command, what it inherits, and how it ends."""
+"""Lists the test cases ("cells"). Each combines a caller of the command, the state that the command inherits, and a way
+for it to end."""
 import signal
 from collections.abc import Iterator
 from dataclasses import dataclass

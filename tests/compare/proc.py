@@ -1,4 +1,4 @@
-"""What /proc shows of a process."""
+"""Reads the state of a process from /proc."""
 import os
 import re
 import time

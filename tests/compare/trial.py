@@ -1,4 +1,5 @@
-"""Runs one cell with one wrapper. Each step waits for a state, so the result does not depend on the machine's speed."""
+"""Runs one test case of cells.py, bare or under one wrapper. Each step waits for a condition instead of a fixed time, so
+the result does not depend on the machine's speed."""
 import os
 import re
 import select

@@ -1,4 +1,4 @@
-/* Mutual exclusion for locks on files, checked inside the engine. */
+/* Lets a fuzzer check in the engine's state that no two holds on a file conflict. */
 #ifndef FUZZ_HOLDERS_H
 #define FUZZ_HOLDERS_H
 

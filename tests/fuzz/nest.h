@@ -1,5 +1,5 @@
-/* Inputs for formats in which bytes follow their length. A fuzzer that inserts a byte would break all the lengths around
- * it, so an input has brackets in their place. */
+/* Helps to fuzz formats with length-prefixed fields. Inserting one byte would make all enclosing lengths wrong, so a
+ * fuzzer's input marks each field with brackets, from which the lengths are computed. */
 #ifndef FUZZ_NEST_H
 #define FUZZ_NEST_H
 

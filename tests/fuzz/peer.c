@@ -1,4 +1,4 @@
-/* See peer.h. The numbers are those of RFC 9113 and RFC 7541. */
+/* Implements the fake etcd member of peer.h. The protocol constants are from RFC 9113 (HTTP/2) and RFC 7541 (HPACK). */
 #include "peer.h"
 
 #include <sys/epoll.h>

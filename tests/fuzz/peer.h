@@ -1,4 +1,5 @@
-/* A member of etcd in the place of fs/net/transport.c. It has no socket, and sends the frames of HTTP/2 that the fuzzer asks for. */
+/* A fake etcd member that replaces fs/net/transport.c. It has no socket, and sends the HTTP/2 frames that the fuzzer asks
+ * for. */
 #ifndef FUZZ_PEER_H
 #define FUZZ_PEER_H
 

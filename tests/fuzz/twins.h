@@ -1,4 +1,4 @@
-/* Two state machines of a cluster that get the same batches. The second is reloaded from each checkpoint of the first.
+/* Runs two state machines of a cluster on the same batches. The second is reloaded from each checkpoint of the first.
  * Both must write the same audit lines, give the same answers and compute the same checkpoints. */
 #ifndef FUZZ_TWINS_H
 #define FUZZ_TWINS_H
@@ -7,21 +7,24 @@
 #include "nest.h"
 
 struct twins {
-	struct machine *machines[2];          /* owned */
-	struct text said[2];                  /* the lines and the answers of the last batch */
-	ARRAY(struct checkpoint) checkpoints; /* all that the first machine has computed */
-	uint64_t work;                        /* machine::checkpoint_work */
-	bool loaded; /* they began with a checkpoint, whose bases may not fit to its state */
+	struct machine *machines[2];          /* state machines, freed by twins_finish() */
+	struct text said[2];                  /* each machine's output for the last batch */
+	ARRAY(struct checkpoint) checkpoints; /* every checkpoint of the first machine */
+	/* How much work a machine does between two checkpoints (machine::checkpoint_work). */
+	uint64_t work;
+	/* True if the machines began from a fuzzed checkpoint, whose deltas may contradict each other. */
+	bool loaded;
 };
 
-/* Makes both machines. It takes the distance between their checkpoints off the input. */
+/* Creates both state machines. Consumes a number from `input` that sets how often they compute a checkpoint. */
 void twins_init(struct twins *twins, struct pb *input);
 void twins_finish(struct twins *twins);
 
-/* Loads a checkpoint into both. Returns false if it is refused. */
+/* Loads a checkpoint into both state machines: the delta `newest`, and the older deltas `bases` that it builds on.
+ * Returns false if the checkpoint is invalid. */
 bool twins_load(struct twins *twins, struct bytes newest, struct bytes bases);
 
-/* Applies the rest of the input, which is batches, each after its length. Then it checks a last checkpoint. */
+/* Applies the length-prefixed batches in `input` to both state machines, and then compares their final checkpoints. */
 void twins_run(struct twins *twins, struct pb input);
 
 #endif

@@ -1,4 +1,4 @@
-/* lokt-childless.so, for LD_PRELOAD: a kernel without CONFIG_PROC_CHILDREN, as far as access(2) and fopen(3) show it. */
+/* lokt-childless.so, for LD_PRELOAD: makes access(2) and fopen(3) behave as on a kernel without CONFIG_PROC_CHILDREN. */
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>

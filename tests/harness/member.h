@@ -1,11 +1,11 @@
-/* Reads a member of JSON objects, so that tests need not start jq(1) for that. */
+/* Extracts one field from JSON objects, so that tests need not start jq(1) for that. */
 #pragma once
 
 #include <stdbool.h>
 
 /*
- * Reads all JSON values of standard input and prints of each the member at `path`, such as
- * ".holder.pid", on a line of its own: "null" where there is none, an object or an array in one line,
- * a string in quotes unless `raw`. Returns false if the input is not JSON.
+ * For each JSON value on standard input, prints one line with its field at `path`, such as
+ * ".holder.pid". A missing field prints as "null". Strings are quoted unless `raw` is true.
+ * Returns false if the input is not JSON.
  */
 bool member_print(const char *path, bool raw);

@@ -1,5 +1,5 @@
-/* lokt-pages.so, for LD_PRELOAD: loktfs and libfuse see pages of as many bytes as the file $LOKT_PAGES says. The kernel's
- * pages stay as they are. */
+/* lokt-pages.so, for LD_PRELOAD: makes loktfs and libfuse see the memory page size that the file $LOKT_PAGES gives in
+ * bytes. The kernel's real page size does not change. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-/* lokt-remote.so, for LD_PRELOAD: every file system is NFS, as far as statfs(2) shows it. FUSE mounts stay what they are. */
+/* lokt-remote.so, for LD_PRELOAD: makes statfs(2) report every file system as NFS, except FUSE mounts. */
 #include <linux/magic.h>
 #include <sys/syscall.h>
 #include <unistd.h>

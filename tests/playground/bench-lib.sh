@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Helpers for the benchmark. Source lib.sh first.
+# Shell functions for the scripts that run the playground's benchmark. Source lib.sh first.
 
 # bench [FLAG…]: runs the benchmark, and leaves its result in $T/result.
 bench() {

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# A playground and a browser for a test. This file sources lib.sh.
+# Provides a playground and a browser for a test. This file sources lib.sh.
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh" || exit 1
 # shellcheck disable=SC2154 # lib.sh sets lib_tree
 . "$lib_tree/tests/playground/chromium-lib.sh"

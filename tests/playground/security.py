@@ -1,4 +1,4 @@
-"""The client of api-security.sh: security.py TEST-DIRECTORY FIRST-PORT SCENE..."""
+"""Sends the requests of the test api-security.sh: security.py TEST-DIRECTORY FIRST-PORT SCENE..."""
 import hashlib
 import http.client
 import json

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Common ways to use a lock file that cannot work in locks/ or leases/, and work in run/.
+# Checks that common ways to use a lock file work in run/, although they cannot work in locks/ or leases/.
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/../harness/lib.sh" || exit 1
 . "$here/lib.sh"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Other people's programs lock files in run/. Each row of table.sh goes through the same story, on a mount of its own.
+# Checks that third-party programs can lock files in run/. Each program in table.sh gets the same test, on its own mount.
 #
 #	run.sh [NAME…]
 here=$(cd "$(dirname "$0")" && pwd)

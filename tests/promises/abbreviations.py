@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Each beginning of a long flag that was unique in a release still means that flag.
+"""Checks that each abbreviation of a long flag that was unambiguous in a release still means that flag.
 
 The flags of the releases are in flags.txt. If a new flag of lokt fails this test, give its row a `.release`
-(tools/base/args.h). If its whole name is such a beginning, or it is a flag of loktfs, choose another name.
+(tools/base/args.h). If its whole name is such an abbreviation, or it is a flag of loktfs, choose another name.
 No command gets past its arguments, so the test needs no mount. LOKT_BUILD is the build directory.
 """
 import os

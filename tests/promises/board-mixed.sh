@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# A daemon or a host of a release before 0.5.0 keeps no jobs. So --overdue-after and --reason only warn, and lokt jobs --trouble
-# gives no verdict. A later release shares the records with this build, and its upgrade keeps them.
+# Tests the board with daemons of earlier releases. Those before 0.5.0 keep no job records, so --overdue-after and
+# --reason only warn, and lokt jobs --trouble gives no verdict. Later releases share the records with this build, and keep
+# them in an upgrade.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1

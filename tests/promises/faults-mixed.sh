@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Five hosts of a release are upgraded one by one under faults, and their history has no violation.
+# Upgrades five hosts from an earlier release one by one while faults are injected, and checks the recorded run for
+# violations.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The guard of a release works on this daemon, and this guard works on the daemon of that release. The release must be
-# newer than 8bc865d.
+# Checks that the guard of an earlier release works with this build's daemon, and the other way round. The release must be
+# newer than commit 8bc865d.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 flights shared
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1

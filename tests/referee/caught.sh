@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Checks that the referee detects faults. On 0.5.0 each event below leads to a wrong verdict, and the plain events alone
-# lead to none.
+# Checks that the board's random test (./run) detects bugs. On the release 0.5.0, each event listed below must make it
+# find a wrong verdict on the board, while ordinary events alone must not.
 set -u
 here=$(dirname "$0")
 [ "$(id -u)" = 0 ] || { echo "SKIP: the referee needs root" && exit 77; }

@@ -1,4 +1,5 @@
-"""What can happen to one job. An event returns False if it does not fit the job's state."""
+"""Defines the events that the test can apply to one job, such as a failure or a hang. Each returns False if it is not
+possible in the job's current state."""
 
 import os
 import signal

@@ -1,4 +1,4 @@
-"""The hosts of a story, their clock and their faults."""
+"""Runs the hosts for a random test of the board, controls their clock, and injects their faults."""
 
 import contextlib
 import json

@@ -1,4 +1,5 @@
-"""What can happen to all jobs at once. An event returns False if it does not fit the story's state."""
+"""Defines the events that affect all jobs at once, such as a restart of the daemon. Each returns False if it is not
+possible in the test's current state."""
 
 import errno
 import functools

@@ -1,5 +1,5 @@
-"""A story: some hosts, the lock names on them, and real runs of `lokt guard`. Each step also updates the model in
-truth.py."""
+"""A Story is one random test of the board, with its own hosts, lock names and real runs of `lokt guard`. Each step also
+updates the expected results in truth.py."""
 
 import dataclasses
 import itertools

@@ -1,4 +1,5 @@
-/* The least that a log like Lokt's can cost: fixed lines of the same length, chained by SHA-256. */
+/* A minimal audit log for benchmarks, which shows the least that such a log can cost. It writes fixed lines as long as
+ * Lokt's, chained by SHA-256. */
 #pragma once
 
 /* The most lines that may be added between two calls of log_append(). */

@@ -1,4 +1,5 @@
-/* etcd's own lock API, and a bare commit, by gRPC on one connection for each process. */
+/* Lets the benchmark take locks through etcd's own lock API, or make plain commits to etcd. Each process uses one gRPC
+ * connection. */
 #include "locker.h"
 
 #include <arpa/inet.h>

@@ -1,1 +1,1 @@
-"""Histories of a cluster under faults. See README.md."""
+"""This package records what the clients of a cluster see under injected faults, and checks that record. See README.md."""

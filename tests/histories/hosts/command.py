@@ -1,4 +1,5 @@
-"""Faults on a test cluster of three members of etcd and five hosts, and the verdict. It needs root."""
+"""Injects faults into a test cluster of three etcd members and five hosts, and checks the run for violations. It needs
+root."""
 
 import argparse
 import os

@@ -1,4 +1,4 @@
-"""The members of etcd, and what an operator does to them."""
+"""Starts, signals, kills and administers the etcd members of the test cluster."""
 
 import contextlib
 import os

@@ -1,4 +1,5 @@
-"""Measures what three failures cost. The order of events is judged; the times are only reported."""
+"""Measures how long locks are unavailable after a host is killed, a host is cut off, or etcd's leader is killed. Only a
+wrong order of events fails the test. The times are just reported."""
 
 import concurrent.futures
 import contextlib

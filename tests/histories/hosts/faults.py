@@ -1,4 +1,5 @@
-"""The faults of a cluster. Each runs in a thread, and mends what it has broken before it returns."""
+"""Defines the faults that are injected into the test cluster. Each runs in a thread, and repairs what it broke before it
+returns."""
 
 import concurrent.futures
 import contextlib

@@ -1,4 +1,4 @@
-"""The rules of check.py, as they apply to holds and waits on many hosts."""
+"""Extends the checks of check.py to holds and waits on many hosts."""
 
 import bisect
 from collections import defaultdict

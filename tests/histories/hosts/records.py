@@ -1,4 +1,5 @@
-"""The records of a cluster's history: those of history.py, and the hosts, their sessions, writes and restores."""
+"""Defines what a test run on a cluster records: everything in history.py, plus the hosts, their sessions, writes and
+restores."""
 
 import bisect
 from collections import defaultdict

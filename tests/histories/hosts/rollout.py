@@ -1,4 +1,4 @@
-"""A start with mixed versions: the hosts begin on an older daemon, and are upgraded one by one under faults."""
+"""Runs a rolling upgrade: the hosts begin on an older daemon, and are upgraded one by one while faults are injected."""
 
 import concurrent.futures
 import random

@@ -1,4 +1,4 @@
-"""Collects what the hosts have at the end, and judges a whole history."""
+"""Collects the audit logs and files of all hosts after a test run, and checks the recorded run for violations."""
 
 import contextlib
 import json

@@ -1,1 +1,1 @@
-"""Histories of whole jobs under faults. See README.md."""
+"""This package runs real jobs under injected faults, and checks what happens to them. See README.md."""

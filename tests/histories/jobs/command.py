@@ -1,4 +1,5 @@
-"""Jobs contend by each documented recipe while faults hit them. Checks the tables in lokt-guard(7). It needs root."""
+"""Lets jobs compete for locks in each documented way while faults are injected, and checks the tables in lokt-guard(7).
+It needs root."""
 
 import argparse
 import os

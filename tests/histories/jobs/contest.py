@@ -1,4 +1,4 @@
-"""One lock, and the contenders that run job after job under it. A job works until the proof ends it."""
+"""Runs threads that compete for one lock, each starting job after job under it. A job runs until the test ends it."""
 
 import contextlib
 import dataclasses

@@ -1,5 +1,5 @@
-"""Tests the guide's crontab line, `guard --try --every`. Its refusal is no error, so a run that is wrongly skipped would
-go unnoticed."""
+"""Tests the guide's crontab line, `guard --try --every`. A skipped run is no error for that line, so a run that is
+wrongly skipped would go unnoticed without this check."""
 
 import enum
 import itertools

@@ -1,4 +1,4 @@
-"""A disk for the state directories that can stall."""
+"""Provides a disk for the state directories, which the test can freeze so that writes block."""
 
 import contextlib
 import fcntl

@@ -1,4 +1,4 @@
-"""Draws the flags of `guard` and the shape of its command at random, in combination."""
+"""Picks a random combination of flags for `lokt guard`, and a random script to wrap around its command."""
 
 import dataclasses
 import random

@@ -1,4 +1,5 @@
-"""Measures whether this machine is too busy to keep a session. It asks the kernel and etcd, and never Lokt."""
+"""Measures whether this machine is so overloaded that a host could lose its session. It asks only the kernel and etcd,
+never Lokt."""
 
 import collections
 import contextlib

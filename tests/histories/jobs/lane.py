@@ -1,5 +1,5 @@
-"""A lane takes one recipe through the faults. Each lock meets any number of faults that the recipe is safe against, then
-at most one other fault, and is then replaced."""
+"""A Lane tests one recipe (a way to run a job under a lock) against the faults. It uses a lock for any number of faults
+that the recipe is safe against and at most one unsafe fault, and then switches to a new lock."""
 
 import random
 import signal

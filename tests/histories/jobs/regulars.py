@@ -1,4 +1,5 @@
-"""Jobs that last for the whole run, and run only between faults. So the proof knows exactly what their records must say."""
+"""Runs a fixed set of jobs throughout the test, but only between faults, so that the test knows exactly what their job
+records must say."""
 
 import contextlib
 import dataclasses

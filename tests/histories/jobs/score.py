@@ -1,4 +1,5 @@
-"""What the run has seen in each cell of the tables, and the verdict."""
+"""Counts the results for each cell of the tables in lokt-guard(7), which pair a way to run a job with a fault, and
+decides whether the test has passed."""
 
 import math
 import threading

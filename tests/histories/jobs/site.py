@@ -1,5 +1,5 @@
-"""The test site: one host or a cluster, a tmpfs for the kernel locks that detect overlapping jobs, and a record of which
-fault hit which host when."""
+"""Sets up the test environment: one host or a cluster, a tmpfs for the kernel locks that detect overlapping jobs, and a
+record of which fault hit which host when."""
 
 import contextlib
 import dataclasses

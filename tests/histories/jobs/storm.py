@@ -1,4 +1,5 @@
-"""The order of the faults. All recipes go through each step at once."""
+"""Decides the order of the faults and injects them. Each fault hits the jobs of all recipes (ways to run a job under a
+lock) at once."""
 
 import concurrent.futures
 import contextlib

@@ -1,4 +1,5 @@
-"""Runs trespass.py beside the jobs, and judges what it reports."""
+"""Runs trespass.py, in which a user asks for declared names without the right to them, and checks the results that it
+reports."""
 
 import os
 import subprocess

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Behind a load balancer, a host leaves a member that has no leader or answers no calls, and keeps its holds.
+# Checks that a host behind a load balancer disconnects from an etcd member that has no leader or answers no calls, and
+# keeps its holds.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 need node

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# With the option bg, a known host mounts before etcd is there. It grants nothing, never looks empty, and serves when etcd comes.
+# Checks that with the option bg, a host that has joined before can mount while etcd is unreachable. Until etcd answers,
+# it must grant nothing, and must not look like a mount without locks.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

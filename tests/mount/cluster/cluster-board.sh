@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# lokt jobs on a cluster: each host knows the runs of all, and one that is cut off or loading gives no verdict.
+# Tests lokt jobs on a cluster. Each host must show the runs of all hosts. A host that is cut off from etcd, or is loading
+# the state, must not say whether jobs are healthy.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

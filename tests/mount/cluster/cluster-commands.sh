@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The lokt command on a cluster. All hosts share this machine's processes, so a wrong lookup of a remote pid would show.
+# Tests the lokt command on a cluster. All hosts run on this machine, so if lokt wrongly looked up another host's pid
+# locally, it would find a process and the test would notice.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# After an outage of etcd that ends all sessions, no line and no new file is dated into the outage.
+# An outage of etcd ends all sessions. Checks that no later audit line or new file gets a timestamp from within the
+# outage.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

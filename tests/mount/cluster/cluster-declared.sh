@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A host that is behind, or that is loading, obeys the declarations that it does not know yet.
+# Checks that a host obeys a new declaration even if it has not received it yet, because the host lags behind the cluster
+# or is still loading the state.
 # shellcheck disable=SC2086 # users are numbers
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/rights-lib.sh" || exit 1

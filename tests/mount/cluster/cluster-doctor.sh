@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# lokt doctor on an etcd as people run it: with a learner, with an old cluster, and with a user that has rights on lokt/ alone.
+# Tests lokt doctor on realistic etcd setups: with a learner member, with the keys of an old Lokt cluster, and with an
+# etcd user that may access only lokt/.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A job with --grace ends in an outage, and its container would end with guard. Guard waits, so that the outcome is logged.
+# A job under guard --grace ends during an outage of etcd, in a container that ends when guard exits. Checks that guard
+# waits until the job's outcome is logged.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1

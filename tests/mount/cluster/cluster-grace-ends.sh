@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The end of a container, or an outer guard, kills the job of guard --grace. Its lease must not stay behind.
+# A job under guard --grace is killed because its container ends, or by an outer guard. Checks that the job's lease is
+# released.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1

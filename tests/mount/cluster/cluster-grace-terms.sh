@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# In a cluster guard --grace takes a lease, which must behave as the hold of a descriptor does.
+# In a cluster, guard --grace holds its lock as a lease. Checks that this lease behaves like an ordinary hold of guard,
+# for example in the queue, in a pool and with a cooldown.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1

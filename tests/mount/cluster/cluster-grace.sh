@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A job under guard --grace outlasts a shorter outage. A longer one ends it before another host gets the lock.
+# Checks that a job under guard --grace survives an outage shorter than the grace time. In a longer outage, the job must
+# end before another host gets the lock.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A request with --latest fails on a host that is cut off, since it would later supersede a newer request. It survives a
-# short delay, unless another host makes a request with --latest meanwhile.
+# Checks that a request with --latest fails on a host that is cut off from etcd. Otherwise it would arrive late and
+# displace a newer request. After only a short delay it stays valid, unless another host has used --latest meanwhile.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1

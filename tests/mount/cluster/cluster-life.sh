@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Hosts join, leave, come back, crash and are upgraded.
+# Tests a cluster whose hosts join, leave, come back, crash and are upgraded.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 need flock

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A host keeps its etcd login token across connections, replaces a token whose calls would hang after a restore, and backs
-# off after failed logins.
+# Checks that a host reuses its etcd login token across connections, and backs off after failed logins. After a restore of
+# etcd it must get a new token, since calls with the old one would hang.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 need curl node

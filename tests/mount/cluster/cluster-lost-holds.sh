@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# A hold in locks/ that was lost with the session keeps the other processes of its host out, until it is closed.
-# With LOKT_FIRST=PROGRAM, that loktfs grants the holds and is then upgraded in place.
+# A process loses its hold in locks/ when its host's session ends. Checks that other processes on that host cannot take
+# the lock until the holder closes it. With LOKT_FIRST=PROGRAM, that loktfs grants the holds and is then upgraded in
+# place.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

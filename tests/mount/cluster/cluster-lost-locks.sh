@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A lock on a file that was lost with the session keeps the other processes of its host out. The story is in file-locks/lost.py.
+# A process loses its lock on a file when its host's session ends. Checks that other processes on that host still cannot
+# take the lock. The test cases are in file-locks/lost.py.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/mount/files/file-locks/lib.sh" || exit 1

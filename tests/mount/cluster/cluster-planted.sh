@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The checker of a cluster's histories (tests/histories/hosts) catches daemons with planted faults.
+# Checks that the cluster's fault test (tests/histories/hosts) catches daemons with deliberately planted bugs.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 need python3

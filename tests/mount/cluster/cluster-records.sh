@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# All hosts have the same records of jobs. A host that cannot know them never looks as if there were none.
+# Checks that all hosts have the same job records, and that a host which cannot know the current records never reports an
+# empty list.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/records-lib.sh" || exit 1

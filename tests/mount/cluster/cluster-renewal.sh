@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# doctor and the metrics forget the alarm and the certificates of a member that is gone, and notice renewed certificates.
+# Checks that lokt doctor and the metrics forget the alarm and the certificates of a removed etcd member, and notice
+# renewed certificates.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 need openssl curl

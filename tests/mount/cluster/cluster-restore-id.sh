@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# After a restore with a new --initial-cluster-token, tokens jump even if the first host has seen nothing past the snapshot.
+# etcd is restored from a snapshot with a new --initial-cluster-token. Checks that Lokt's tokens skip ahead, even if the
+# first host to return has seen nothing newer than the snapshot.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The commands describe hosts that are alive through beats (keep-alive writes), silent or gone, in a cluster with several
-# values of session_ttl.
+# Checks how the commands describe hosts that are alive through beats, silent or gone, when the hosts differ in
+# session_ttl.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Over a slow link a large write goes to etcd once, and comes back once on the watch.
+# Checks that over a slow link, a large write is sent to etcd only once, and comes back only once on the host's etcd
+# watch.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 need python3

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A job outlasts an upgrade whose load takes longer than the TTLs of its session and its hold. A break waits for that load.
+# After an upgrade, the new server takes longer to load the cluster's state than the TTLs of the session and of a job's
+# hold. The job must survive that, and a request to break its hold must wait until the state is loaded.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 need python3

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# After a grant, a descriptor that was open already shows what another host wrote, by each way that uses the kernel's cache.
+# Checks that after a grant, an already open file shows what another host wrote, by every way of reading that uses the
+# kernel's cache.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# One of the given members is an etcd of its own, as after a reinstallation. No host uses it, and doctor names it.
+# One of the configured etcd members belongs to a different etcd cluster, as after a reinstallation. Checks that no host
+# uses that member, and that lokt doctor reports it.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A host that cannot reach etcd gives no verdict from its old state: the commands exit with 1 and name the cause.
+# Checks that a host which cannot reach etcd does not answer from its stale state. The commands must exit with 1 and name
+# the cause.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 

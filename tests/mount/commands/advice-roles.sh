@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Each of the five roles asks for advice about held, frozen and declared names, and follows all of it. Each command does what
-# lokt says beside it, and ends no other hold, wait, freeze, cooldown, watch or alert on the mount.
+# Users in five roles ask lokt for advice about held, frozen and declared names, and run every suggested command. Each
+# command must do what lokt says it does, and must end no other hold, wait, freeze, cooldown, watch or alert.
 # shellcheck disable=SC2086 # users are numbers
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/rights-lib.sh" || exit 1

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# promtool accepts examples/alerts.yml. On the metrics of real mounts each alert fires for its trouble, and for nothing else.
+# Checks that promtool accepts examples/alerts.yml, and that on the metrics of real mounts each alert fires only for its
+# own problem.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/move-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A pool in use keeps its size, and the refusal gives steps that change it.
+# Checks that a pool cannot be resized while it is in use, and that the steps which the error message suggests do resize
+# it.
 # shellcheck disable=SC2154 # hold and queue set their variables
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# lokt uses the private mount of a demo only when it is named: a demo neither fails a job nor takes over its lock.
+# Checks that lokt uses a demo's private mount only if the caller names that mount. So a running demo never makes a real
+# job fail, or take its lock in the wrong mount.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 own_mounts

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# lokt doctor tells two builds of one version apart, and its advice works. It never advises an older program.
+# Checks that lokt doctor tells two builds of one version apart, and that its advice works. It must never suggest a
+# downgrade.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 M="$T/a mount"

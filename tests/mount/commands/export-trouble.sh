@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A job in trouble stays so when its watch is declared, when install(1) replaces that file, and through an export and import.
+# Checks that a job in trouble stays in trouble when its watch is put into a declaration, when install(1) replaces the
+# declaration's file, and after an export and import.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/move-lib.sh" || exit 1
 . "$lib_tree/tests/harness/records-lib.sh" || exit 1

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Other users fill a limit: doctor warns beforehand, a refusal says whose limit it is, and root's jobs still run.
+# Other users use up one of the mount's limits. Checks that lokt doctor warns beforehand, that a refusal says whose limit
+# was reached, and that root's jobs still run.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# After its command has ended, guard kills the job's other processes only if guard's exit certainly ends the container.
+# Checks that when its command has ended, guard kills the job's remaining processes only if guard's own exit is sure to
+# end the container that they run in.
 # shellcheck disable=SC2016 # the inner shells expand them
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# If a command's processes keep the lock, guard has its outcome logged at once. The board, last and stats count it once.
+# If a command ends while its other processes keep the lock, guard logs the command's outcome at once. The board, lokt
+# last and lokt stats must count that run only once.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
 . "$lib_tree/tests/harness/records-lib.sh" || exit 1

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Tests whether a job's background processes keep the lock: after the exit codes 141, 129 and 143, and with --close.
-# unlock --force and why name the processes that guard kills after a break.
+# Checks whether a job's background processes keep the lock when its command exits with 141, 129 or 143 (as after SIGPIPE,
+# SIGHUP or SIGTERM), and under --close. Also checks that unlock --force and lokt why list the processes that a break
+# kills.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
 

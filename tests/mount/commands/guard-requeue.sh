@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A waiting guard or lock outlasts a restart of the daemon, and a paused one with --latest never beats a newer one.
+# Checks that a waiting guard or lock survives a restart of the daemon. A paused waiter with --latest must not displace a
+# newer one when it resumes.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# lokt guard owns the whole job: the command and all its descendants, with the descriptor or without.
+# Checks that lokt guard controls the whole job: the command and all its descendants, whether or not they have the lock's
+# descriptor.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A command that succeeds prints its guesses and hints only to a terminal, since cron would mail them.
+# Checks that a successful command prints hints only to a terminal, since cron would mail any output.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 need script

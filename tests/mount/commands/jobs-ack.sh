@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The board does not say ok where Lokt cannot know, and lokt jobs --ack ends trouble without a success.
+# Checks that lokt jobs --ack clears a job's trouble without a successful run, and that the board never says "ok" when
+# Lokt cannot know whether a job is healthy.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
 export LOKT_MOUNT=$M

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# An owner label that is another user's name does not hide the real user.
+# Checks that the commands show the real user of a lock when its owner label is the name of another user.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/terminal.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Keeping the last lines costs a successful guard no request, and a file that hangs holds up neither the lock nor guard.
+# After a job fails, guard reads the last lines from the job's output file. Checks that this feature adds no request to a
+# successful run, and that a read which hangs blocks neither guard nor the lock's release.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need strace

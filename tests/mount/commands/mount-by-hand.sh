@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A user who has mounted /mnt/lokt with loktfs gets that mount from lokt mount, also after it has gone, and no second one.
+# A user has mounted /mnt/lokt directly with loktfs. Checks that lokt mount uses that mount point and starts no second
+# mount, even after the first one has ended.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/home-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Without systemd a user's mount lies in the home. lokt mount and doctor say so, and name a restored copy of a mount.
+# Without systemd, a user's mount point is in the home directory. Checks that lokt mount and lokt doctor say so, and that
+# they report a copy of the mount's files that was restored there from a backup.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/home-lib.sh" || exit 1
 

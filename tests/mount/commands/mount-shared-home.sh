@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Tests the section A SHARED HOME of loktfs(8). Each machine has its own state and notes. If it is uncertain which machine
-# a state belongs to, the user has to claim it.
+# Tests the section A SHARED HOME of loktfs(8). Machines that share a home directory must each keep their own state. If
+# Lokt cannot tell which machine a state directory belongs to, the user has to claim it.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/home-lib.sh" || exit 1
 need unshare nsenter pgrep

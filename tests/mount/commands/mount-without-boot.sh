@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A reboot would stop the watched jobs of a mount that lacks --boot. doctor warns. The board and a first watch do so on a terminal.
+# A mount made without --boot is gone after a reboot, so its watched jobs stop. Checks that lokt doctor warns of that. On
+# a terminal, the board and the command that sets the first watch must warn too.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/home-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A word after a blank in the options is refused by loktfs and by lokt mount. Neither takes it for a source or a folder.
+# A stray blank splits the mount options into two arguments, as in `-o ttl=30 min`. Checks that loktfs and lokt mount
+# refuse the second argument, and do not take it for the mount's source or mount point.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 mkdir "$T/here" && cd "$T/here" || exit 1

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# status, freeze and last name the nearest known name to an unknown one, if standard error is a terminal.
+# Checks that lokt status, freeze and last suggest the most similar known name for an unknown one, if standard error is a
+# terminal.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 # notes CODE NEAREST COMMAND NAME [ARG…]: the command exits so, and suggests NEAREST, or nothing for "".

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# No lock is taken through another file system that shows the mount's files, and a covered mount does not count.
+# Checks that lokt refuses to take locks through another file system that mirrors the mount's files, and that it ignores a
+# mount which a later mount hides.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 ! is_root || own_mounts

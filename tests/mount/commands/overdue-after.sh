@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# --overdue-after of guard and lock sets a watch, also if the request is refused. A job never fails for its watch.
+# Checks that --overdue-after of guard and lock sets a watch on the job even if the lock is refused, and that a problem
+# with the watch never makes the job fail.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 export LOKT_MOUNT=$M
 . "$lib_tree/tests/harness/terminal.sh" || exit 1

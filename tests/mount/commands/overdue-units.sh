@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Only a watch has months and years. 1M stays a minute, with a warning when it sets or changes a watch.
+# Checks that only --overdue-after accepts times in months and years. "1M" still means one minute, and causes a warning
+# when it sets or changes a job's watch.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 export LOKT_MOUNT=$M
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The lokt command with paths of files in run/ and files/.
+# Tests the lokt commands with the path of a file in run/ or files/ in place of a lock name.
 # shellcheck disable=SC2016 # scripts for other shells
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 [ "$(id -u)" != 0 ] || own_mounts

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# lokt why judges the number in a PID file in the pid namespace of its writer, or says that it cannot.
+# Checks that lokt why looks up the pid from a PID file in the pid namespace of the file's writer, or says that it cannot.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 export LOKT_MOUNT=$M
 unshare -pf true 2>/dev/null || skip "no pid namespaces here"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# --reason of guard and lock: others see it as text, and it never costs a job its run.
+# Tests --reason of guard and lock: the commands show the text safely, and a bad text never keeps a job from running.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/move-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# In a rootless container, doctor gives the rights of the user outside, and a denial says how to run the container.
+# Checks that in a rootless container, lokt doctor reports the rights of the real user outside the container, and that a
+# refusal explains how to run the container.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 others_ready

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The system calls of lokt status grow no faster than the number of inherited holds.
+# Checks that lokt status makes at most a linear number of system calls when many holds were inherited by child processes.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 need strace python3

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# lokt wait, and the waiters that lokt freeze has refused.
+# Tests lokt wait, and what happens to waiters that are refused because of lokt freeze.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 lokt_start

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Obstacles beyond one name: a frozen prefix in lokt why and on the board, and the other names of a waiting group of locks
-# (a+b).
+# Checks how obstacles outside the requested name are shown: a freeze on a name prefix, in lokt why and on the board, and
+# the other locks of a waiting request for a group (a+b).
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 lokt_start

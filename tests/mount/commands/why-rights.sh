@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The advice follows the rights that the daemon gives, and a break names one hold.
+# Checks that lokt why suggests only commands that the daemon allows the caller, and that a suggested break names a single
+# hold.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 . "$lib_tree/tests/harness/records-lib.sh" || exit 1

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Before Linux 7.3, a denied lookup drops the name from the kernel's cache. The daemon prevents that only for a working
-# directory, by answering ENOMEM. A locked file whose name is dropped keeps its lock.
+# Tests folders that some users may not enter. Before Linux 7.3, a denied lookup drops the name from the kernel's cache.
+# If the name is a process's working directory, the daemon prevents the drop by answering ENOMEM. A locked file must keep
+# its lock even if its name is dropped.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 flights shared

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Jobs that begin before the mount take their locks in the plain directory below it. loktfs and lokt doctor name them.
+# Jobs that start before Lokt is mounted lock plain files in the mount point, which the mount then hides. Checks that
+# loktfs and lokt doctor report those jobs.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 # doctor CODE LINE: its exit code, and what it says of the files below the mount

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# On an older kernel too, a lock stays with its holder, and no other process keeps it. older.c lists what such a kernel
-# lacks.
+# Checks on a simulated older kernel that a holder keeps its lock, and that no other process keeps that lock held.
+# harness/older.c lists what such a kernel lacks.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 [ "$(id -u)" = 0 ] || skip "older.c needs root"

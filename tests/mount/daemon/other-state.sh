@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A mount without state= does not become a second lock service where another directory has served.
+# Checks that loktfs without state= does not start a second, separate lock service at a mount point that was served from
+# another state directory before.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 

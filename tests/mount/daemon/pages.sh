@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Where pages are larger than 4 KiB, the kernel is still asked for requests of at most 1 MiB.
+# Checks that the daemon limits FUSE requests to 1 MiB, even if memory pages are larger than 4 KiB.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 echo 16384 >"$T/pages"

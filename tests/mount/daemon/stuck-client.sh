@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The server never waits for a client: a process that blocks its inspection keeps its locks, and holds up nobody.
+# Checks that the server never waits for a client. If inspecting a process in /proc blocks, that process keeps its locks
+# and no other client is delayed.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/orphans-lib.sh" || exit 1
 flights shared

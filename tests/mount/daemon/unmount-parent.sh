@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The file system that has the mount point can be unmounted right after the mount, before the daemon has ended.
+# Checks that the file system which contains the mount point can be unmounted right after Lokt's mount is, even if the
+# daemon has not exited yet.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 own_mounts

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Cached lookups of user names expire, and a lease still belongs to its user when the default owner label changes.
+# Checks that the daemon's cache of user names expires, and that a lease still belongs to its user when that user's
+# default owner label changes.
 # shellcheck disable=SC2086 # users are numbers
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh"

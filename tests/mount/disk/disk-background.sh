@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The log's history is synced in the background. If that sync fails, nothing is granted until the log continues in a new,
-# synced file, as after any other failed sync.
+# The server syncs its older log files in the background. Checks that if such a sync fails, the server grants nothing
+# until it has begun and synced a new log file.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need jq

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A disk takes its time to free a deleted file of the log. No lock waits for that, also when a reader was the last to use the file.
+# Simulates a disk that is slow to free a deleted log file. No lock may wait for that, even if a reader of the log was the
+# last to close the file.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need jq

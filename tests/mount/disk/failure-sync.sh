@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The failure of a watched job is synced although no request waits for that. A disk whose syncs fail shows the attempt.
+# Checks that the server syncs its log after a watched job fails, although no request waits for that sync. The test
+# detects the sync by making it fail.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/records-lib.sh" || exit 1
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# A file of the log that has an older format gets no line of the current one: an older program must still read all of it.
-# The sample is from another boot, so the server writes a few lines before it can begin a new file.
+# Checks that the server never appends lines in the current format to a log file in an older format, so that an older
+# loktfs can still read that file. The sample log is from another boot, which makes the server write a few lines before it
+# can begin a new file.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need jq tar

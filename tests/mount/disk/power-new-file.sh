@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The power fails right after each kind of new log file, before any later line syncs that file.
+# Simulates a power failure right after the server begins a new log file, for each reason that it has to begin one. The
+# state must survive, although no later log line has synced the file.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/power-lib.sh" || exit 1
 

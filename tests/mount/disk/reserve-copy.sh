@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# On a full disk, a cluster's host keeps the newest lines in its copy of the log, without a gap.
+# Checks that when its disk is full, a cluster's host keeps the newest lines in its local copy of the audit log, without a
+# gap.
 LOKT_BACKEND=cluster
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A full disk costs the oldest history. Locks are still granted, and the state survives crashes and restarts.
+# Checks that on a full disk the server deletes its oldest log files, still grants locks, and keeps its state through
+# crashes and restarts.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 skip_on_cluster 'Locks and files are stored in etcd, not in the state directory'
 

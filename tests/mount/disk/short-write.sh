@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A short write to `tokens` keeps the limit that the file had.
+# The state file `tokens` stores an upper limit for the tokens granted. Checks that a partial write leaves the old limit
+# intact.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 skip_on_cluster 'Tokens are stored in etcd, not in the state directory'
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What declared/ accepts, why it refuses the rest, and how editors work there.
+# Tests which files the mount's folder declared/ accepts, how it explains refusals, and that text editors work there.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 need flock
 C=$M/declared

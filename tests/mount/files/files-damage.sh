@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Contents are missing or truncated, or the log is damaged. A message reports it, and all other files are intact.
+# Removes or truncates the stored contents of a file, or damages the daemon's log. Checks that the daemon reports the
+# damage, and that all other files stay intact.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 skip_on_cluster 'Locks and files are stored in etcd, not in the state directory'
 . "$lib_tree/tests/harness/files-lib.sh" || exit 1

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The state directory is moved away while a server uses it, and an older copy or an empty directory takes its place. The
-# files move to the new directory.
+# The state directory is moved away while a server uses it, and an older copy or an empty directory takes its place.
+# Checks that the server carries the mount's files over into that replacement.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 skip_on_cluster 'Locks and files are stored in etcd, not in the state directory'
 . "$lib_tree/tests/harness/files-lib.sh" || exit 1

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A removed file stays until the kernel has forgotten it. It takes nothing from its owner's limits, and has limits of its own.
+# Checks that a removed file exists until the kernel drops its last reference. Such files count against separate limits,
+# and no longer against their owner's usual ones.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/files-lib.sh" || exit 1
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The Debian package on a booted system: an upgrade from the release, a shutdown with a waiter and slow jobs, a boot without etcd,
-# reload, removal, another install, and a purge.
+# Tests the Debian package on a booted system: an upgrade from a released version, a shutdown with a waiter and slow jobs,
+# a boot without etcd, a reload, removal, reinstallation, and a purge.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guest-lib.sh" || exit 1
 . "$lib_tree/tests/harness/package-lib.sh" || exit 1

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The guide's recipes give no false "ok", on one host and on a cluster. Root's test runs them as two ordinary users.
+# Checks that the guide's recipes never report a job in trouble as "ok", on one host and on a cluster. When root runs this
+# test, two ordinary users run the recipes.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/move-lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# At boot the unit comes after a nofail disk above its mount point, and also without that disk. So does the line of /etc/fstab,
-# if the disk comes.
+# The mount point is on a nofail disk that appears late at boot. Checks that Lokt's systemd unit waits for the disk, and
+# still starts if the disk never appears. A mount from /etc/fstab must also wait for a late disk.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guest-lib.sh" || exit 1
 

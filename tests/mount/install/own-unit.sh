@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A user's systemd runs the mount in the runtime directory, also for a command without a session, as under cron.
+# Checks a mount that a user's own systemd runs in the user's runtime directory. It must also work for commands outside a
+# login session, such as cron jobs.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guest-lib.sh" || exit 1
 

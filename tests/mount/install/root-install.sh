@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# `sudo tools/install` exempts the unit from needrestart, and names the upgrade of mounts that another loktfs serves.
+# Checks that `sudo tools/install` keeps needrestart from restarting Lokt's systemd unit, and says how to upgrade mounts
+# that still run another loktfs.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The systemd unit on a booted system: its end takes its own mount away, alive or dead, and no other.
+# Checks on a booted system that when Lokt's systemd unit stops, it unmounts its own mount and no other, whether or not
+# the daemon is still alive.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guest-lib.sh" || exit 1
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A reader of audit.jsonl gets the whole log as it was, and then its end, however fast the log grows.
+# Checks that a reader of audit.jsonl gets a complete copy of the log and reaches end of file, however fast the log grows.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 need python3

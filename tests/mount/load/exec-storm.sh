@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Programs lock and call exec, beside status, why, waiters, crashes and upgrades of the server. The mount keeps serving.
-# Kernels such as 6.1.170 send the close-on-exec while the process holds its exec lock: see tests/vm/README.md.
+# Programs keep taking locks and calling exec, while others wait, lokt status and why run, and the server crashes and is
+# upgraded. The mount must keep serving. The risk is a deadlock on kernels such as 6.1.170, which send the close-on-exec
+# while the process holds its exec lock: see tests/vm/README.md.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 need python3 flock
 

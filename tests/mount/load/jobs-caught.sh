@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The proof of whole jobs (tests/histories/jobs) fails where it should.
+# Checks that the fault test of whole jobs (tests/histories/jobs) fails on daemons with planted bugs and on old releases.
 #
 #	jobs-caught.sh [planted|releases]
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1

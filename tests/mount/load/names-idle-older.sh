@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Names that were used once do not pile up on a kernel that cannot be asked to forget them.
+# Checks that the server frees unused lock names, even on an older kernel that cannot be asked to drop them from its
+# cache.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/names-lib.sh" || exit 1
 

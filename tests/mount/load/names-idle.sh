@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Names that were used once do not pile up. From Linux 6.18 on, a descriptor made with O_PATH keeps its name too.
+# Checks that the server frees lock names that are no longer in use. From Linux 6.18 on, it must keep a name that an
+# O_PATH descriptor still refers to.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/names-lib.sh" || exit 1
 

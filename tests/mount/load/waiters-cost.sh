@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Checking a waiter for a deadlock does not visit all open files: neither unrelated holds, nor all that share a lock with it.
+# Checks that a waiter's deadlock check stays cheap. It must visit neither unrelated holds, nor every holder that shares a
+# lock with the waiter.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 need python3

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Each new grant obeys the declarations, and no hold ends for them. cluster/cluster-rights.sh has the table of rights.
+# Checks that each new grant obeys the declarations in declared/, and that changing a declaration ends no existing hold.
+# cluster/cluster-rights.sh tests the full table of rights.
 # shellcheck disable=SC2086 # users are numbers
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/rights-lib.sh" || exit 1

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# An outcome that is reported before the release counts at once. A job is in trouble if an open that is marked as that of
-# `lokt guard` ends without an outcome.
+# Checks that a job's record shows an outcome as soon as it is reported, even before the release. If a hold of `lokt
+# guard` ends without any outcome, the job must count as in trouble.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/records-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Each user has a record of a name. Another user can neither remove it, nor mend or excuse its trouble.
+# Checks that each user has a separate job record for a lock name. Another user cannot remove that record, clear its
+# trouble with a successful run, or excuse the job with a freeze.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 . "$lib_tree/tests/harness/records-lib.sh" || exit 1

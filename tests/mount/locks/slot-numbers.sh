@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Each holder of a name with slots has the lowest number that was free.
+# Checks that each new holder of a pool gets the lowest free slot number.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 slots() {

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# take=N gets N slots or none, in the one queue, and keeps their numbers through restarts.
+# Checks that a request with take=N gets N slots of a pool at once or none, waits in the same queue as other requests, and
+# keeps its slot numbers through restarts.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 slots() {

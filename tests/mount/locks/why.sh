@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The file "why" says why the last request of its reader, or of a parent, was refused.
+# Checks that the mount's file "why" explains the last refused request of the process that reads it, or of a parent
+# process.
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 
 me=$(id -un)

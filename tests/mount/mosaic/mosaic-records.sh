@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The mosaic removes the records of jobs that its killed workers began, and no others.
+# Checks that the mosaic demo removes the job records that its killed workers caused, and no other job records.
 [ ! -w /dev/shm ] || export TMPDIR=/dev/shm # each tile is synced twice, which takes long on a disk
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1

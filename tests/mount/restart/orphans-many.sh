@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A daemon in a pid namespace frees the locks of holders that have ended. That also works when the holds come from more
-# earlier mounts than the log has room to list.
+# Checks that a daemon in a pid namespace frees the locks of holders that have exited. This must work even if the holds
+# were granted by more earlier mounts than the daemon's log can list.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 own_pids

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A hold that outlived its mount stays while the search of processes fails or is incomplete. It ends after a whole search.
+# After a remount, the daemon searches /proc for the processes that still have holds from the old mount. Checks that it
+# ends such a hold only after a complete search, never after one that failed or may have missed a process.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/orphans-lib.sh" || exit 1
 

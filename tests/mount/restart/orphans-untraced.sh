@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A daemon without CAP_SYS_PTRACE cannot look into other users' processes. It keeps the holds that they may have.
+# A daemon without CAP_SYS_PTRACE cannot inspect other users' processes. Checks that it keeps the holds from an earlier
+# mount that those processes may still have.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 # shellcheck disable=SC2119 # it takes no command here

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A job that ends while the daemon is down frees its lock. The next daemon waits a second for the outcome, and so do requests.
+# Checks that a job which ends while the daemon is down frees its lock. The next daemon waits a second for the job's
+# outcome, and requests for that lock wait meanwhile.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 skip_on_cluster 'There are no orphans'
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1

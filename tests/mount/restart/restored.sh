@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# With -o restored, a state directory from a backup grants no token twice, and only a new mount makes tokens jump.
+# Checks that a state directory from a backup, mounted with -o restored, grants no token twice. The tokens must skip ahead
+# only when a new mount starts.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/move-lib.sh" || exit 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The supervisor sends no request to its own mount. If the server ended meanwhile, it would wait for ever.
+# Checks that the daemon's supervisor process sends no request to its own mount. If the server died during such a request,
+# the supervisor would wait for ever instead of restarting it.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 lokt_start # the next start finds this one's notes

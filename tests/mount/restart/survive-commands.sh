@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The server crashes at each request of a command in turn, also while a status file is half read. The command still works.
+# Crashes the server at each request of a lokt command in turn, even in the middle of reading a status file. The command
+# must still work.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 with_library dying

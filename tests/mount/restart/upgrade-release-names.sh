@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A release before 0.3.0 keeps each name that was looked up. After an upgrade the unused names are freed, and their memory
-# is returned. A later release hands over a name table that already reuses its entries, and that table must not begin to
+# Releases before 0.3.0 never free a name that was looked up. Checks that an upgrade from them frees the unused names and
+# their memory. Later releases already reuse the entries of their name table, and an upgrade must not make that table
 # grow.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# An upgrade is refused while a slow load of the cluster's state would cost a lock. Under the rules of 0.1.0, no session
-# survives a slow load. A job with a short --grace does not survive one under any version of the rules.
+# Checks that an upgrade is refused if a job could lose its lock while the new server slowly loads the cluster's state.
+# That risk exists for every session in a cluster that still works as 0.1.0 did, and in any cluster for a job with a short
+# --grace.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 LOKT_RELEASE=8bc865d

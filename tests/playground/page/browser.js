@@ -1,4 +1,4 @@
-// Starts Chromium, and waits for what a person would see.
+// Helpers for the browser tests: they start Chromium, and wait until something is visible on the page.
 import { chromium } from 'playwright-core';
 
 export const urls = process.env.NODE_URLS.split(' ');

@@ -1,4 +1,4 @@
-// Scenes in which nodes fail while the page is in use.
+// Browser tests in which nodes fail while the playground's page is in use.
 import assert from 'node:assert/strict';
 import { agreed, card, click, exceeds, leader, open, sees, shoot, urls } from './browser.js';
 import { create } from './items.js';

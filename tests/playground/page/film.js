@@ -1,4 +1,5 @@
-// The scene that tools/playground/record films. Writes playground.png, the frames and their list for ffmpeg to a folder.
+// Drives the playground's page for the film of tools/playground/record. Writes playground.png, the frames, and a list of
+// the frames for ffmpeg to a folder.
 import { writeFileSync } from 'node:fs';
 import { agreed, browser, click, exceeds, laptop, leader, open, sees, urls } from './browser.js';
 

@@ -1,4 +1,4 @@
-// Scenes in the data explorer.
+// Browser tests of the data explorer on the playground's page.
 import assert from 'node:assert/strict';
 import { click, open, sees, shoot, urls } from './browser.js';
 

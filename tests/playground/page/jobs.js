@@ -1,4 +1,4 @@
-// Opens the pages that jobs-page.sh has written to the current folder.
+// Checks in a browser the pages of lokt jobs --html that jobs-page.sh has written to the current folder.
 import assert from 'node:assert/strict';
 import { pathToFileURL } from 'node:url';
 import { browser, shoot } from './browser.js';

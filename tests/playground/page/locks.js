@@ -1,4 +1,4 @@
-// Scenes in the Locks panel.
+// Browser tests of the Locks panel on the playground's page.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

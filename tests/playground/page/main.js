@@ -1,4 +1,5 @@
-// Plays the scenes that are named as arguments, or all but those of page-locks.sh. Each gets the page of node 0 and leaves the cluster whole.
+// Runs the browser tests ("scenes") named as arguments, or by default all except those of page-locks.sh. Each scene gets
+// the page of node 0, and must leave all nodes working.
 import assert from 'node:assert/strict';
 import { browser, errors, open, shoot } from './browser.js';
 import faults from './faults.js';

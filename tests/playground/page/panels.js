@@ -1,4 +1,4 @@
-// Scenes on a healthy cluster.
+// Browser tests of the playground's page while all nodes are healthy.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';

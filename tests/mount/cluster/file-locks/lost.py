@@ -1,4 +1,4 @@
-"""Processes on the host m lose their locks in one outage, and keep their files open."""
+"""Test cases in which processes on the host "m" lose their file locks in an outage of etcd, but keep the files open."""
 from collections.abc import Callable
 from signal import SIGALRM
 

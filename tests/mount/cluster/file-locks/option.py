@@ -1,4 +1,5 @@
-"""The host m has the option `ranges`, and the host other does not."""
+"""Test cases for a cluster in which the host "m" has the mount option `ranges` (byte-range locks), and the host "other"
+does not."""
 import os
 
 from harness import Process, T, main, overview, same, shell, status, story, until

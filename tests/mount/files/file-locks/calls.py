@@ -1,5 +1,5 @@
-"""Stories about the system calls: the queue, conversions, and whether each kind of lock belongs to the open file or the
-process."""
+"""Test cases for the system calls that lock files: the queue, conversions between shared and exclusive, and whether each
+kind of lock belongs to the open file or to the process."""
 import os
 
 import twin

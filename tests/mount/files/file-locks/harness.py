@@ -1,4 +1,5 @@
-"""Runs stories about locks on files. A story gets a path of its own, relative to the mount, and fails by an exception."""
+"""Runs the test cases ("stories") for file locks. Each gets its own path, relative to the mount, and fails by raising an
+exception."""
 import fcntl
 import json
 import os

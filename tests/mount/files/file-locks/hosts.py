@@ -1,4 +1,4 @@
-"""The hosts that hosts.sh has mounted, and the crashes of their servers."""
+"""Helpers to wait for the hosts that hosts.sh has mounted, and to crash their servers."""
 import json
 import os
 import random

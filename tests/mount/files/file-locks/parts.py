@@ -1,4 +1,4 @@
-"""Stories about what Lokt adds to locks on byte ranges. ranges_twin.py compares the locks themselves with Linux."""
+"""Test cases for Lokt's own features on byte-range locks. ranges_twin.py compares the locking itself with that of Linux."""
 import os
 from signal import SIGALRM, SIGCONT
 

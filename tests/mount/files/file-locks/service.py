@@ -1,4 +1,4 @@
-"""Stories about what Lokt adds to a lock on a file: its name, status, log, freezes, breaks and limits."""
+"""Test cases for Lokt's own features on a file lock: its name, status, audit log, freezes, breaks and limits."""
 import os
 
 from harness import (KINDS, Process, at, escape, events, force, holders, main, overview, put, read, same, shell, status,

@@ -1,4 +1,4 @@
-"""Stories in which waiters get signals, and the server, the daemon, the machine or the disk fails."""
+"""Test cases for file locks in which waiters get signals, or the server, the daemon, the machine or the disk fails."""
 import os
 from signal import SIGALRM, SIGCONT, SIGUSR1, SIGUSR2
 

@@ -1,4 +1,4 @@
-"""Compares random lock operations that do not wait on the mount with the same operations on a local file."""
+"""Runs random non-blocking lock operations on a file in the mount and on a local file, and compares the results."""
 import os
 import random
 
