@@ -1,5 +1,5 @@
-/* The basic actions of simulated processes, such as release, renew and break, and the random choice of the next action.
- * See process.h. */
+/* Implements the basic actions of simulated processes, such as release, renew and break, and chooses each process's next
+ * action at random. See process.h. */
 #include <stdio.h>
 
 #include "process.h"

@@ -1,5 +1,5 @@
-/* Tests of rules 38 to 41 in fs/cluster/README.md: all but the three oldest hosts keep their sessions alive with beats,
- * which are writes outside the log. See story.h. */
+/* Tests rules 38 to 41 in fs/cluster/README.md: the hosts that are not elders keep their sessions alive with beats. See
+ * story.h. */
 #include <stdlib.h>
 
 #include "core/state/node.h"

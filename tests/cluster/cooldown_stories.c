@@ -1,4 +1,4 @@
-/* Tests of rules 49 to 51 in fs/cluster/README.md: a cooldown does not make a job skip a run that is due. See story.h. */
+/* Tests rules 49 to 51 in fs/cluster/README.md: a cooldown does not make a job skip a run that is due. See story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"
 

@@ -1,6 +1,5 @@
-/* Replays the batches of a simulated run into fresh state machines, damages some of the batches, and loads damaged
- * checkpoints. No input may crash a state machine. Whatever the batches were, a state machine that is loaded from a
- * checkpoint must continue like the one that wrote the checkpoint. */
+/* Feeds damaged batches and checkpoints from a simulated run to fresh state machines. No input may crash a state machine.
+ * Even after damaged batches, a state machine that loads a checkpoint must behave like the state machine that wrote it. */
 #include <stdlib.h>
 
 #include "fs/cluster/machine/machine.h"

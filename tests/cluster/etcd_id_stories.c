@@ -1,4 +1,4 @@
-/* Test of rule 62 in fs/cluster/README.md: a restore gives etcd a new cluster id. See story.h. */
+/* Tests rule 62 in fs/cluster/README.md: a restore gives etcd a new cluster id. See story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"
 

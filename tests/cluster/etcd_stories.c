@@ -1,5 +1,5 @@
-/* Tests of rules 32 to 34 in fs/cluster/README.md: etcd refuses a large request, is unreachable, or is a different etcd.
- * See story.h. */
+/* Tests rules 32 to 34 in fs/cluster/README.md: etcd refuses a large request, is unreachable, or is replaced by an
+ * unrelated etcd. See story.h. */
 #include "story.h"
 
 static struct request *write_of(uint64_t file, size_t len)

@@ -1,4 +1,4 @@
-/* Actions of simulated processes on the files in files/ and run/. See process.h. */
+/* Lets simulated processes create, change and lock the files in files/ and run/. See process.h. */
 #include "core/rules/write.h"
 #include "core/state/node.h"
 #include "process.h"

@@ -1,5 +1,5 @@
-/* Actions of simulated processes with freeze labels, frozen prefixes, the option `ignore` and holders' reasons. See
- * process.h. */
+/* Lets simulated processes set and lift freezes, bypass them with the option `ignore`, and give a reason for a hold. A
+ * freeze may have a freeze label or cover a name prefix. See process.h. */
 #include <stdio.h>
 
 #include "process.h"

@@ -1,5 +1,5 @@
-/* The simulator's allocator. It makes allocations fail on demand, and frees a server's memory when that server ends. The
- * linker redirects all allocations here. See world.h. */
+/* Implements the simulator's allocator, to which the linker redirects all allocations. The allocator can fail on demand,
+ * and it frees a server's memory when that server ends. See world.h. */
 #include <stdlib.h>
 
 #include "world.h"

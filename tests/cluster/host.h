@@ -1,7 +1,6 @@
-/* A simulated host: its clocks, its kernel's queue of requests, and a server that uses cluster.h as the daemon does.
+/* Simulates a host: its clocks, its kernel's queue of requests, and a server that uses cluster.h as the daemon does.
  *
- * A scenario is a test that drives the hosts. A batch is one record of the cluster's log. A restore resets etcd to a backup.
- * Simulated time is the true time of the simulation, in nanoseconds. Each host's own clocks may deviate from it. */
+ * "Simulated time" is the true time of the simulation, in nanoseconds. Each host's own clocks may deviate from it. */
 #ifndef TESTS_CLUSTER_HOST_H
 #define TESTS_CLUSTER_HOST_H
 
@@ -28,10 +27,11 @@ enum point {
 /* The faults that can hit a host: it pauses, its server crashes, its mount ends, or the whole computer crashes. */
 enum blow { BLOW_PAUSE, BLOW_SERVER, BLOW_MOUNT, BLOW_MACHINE };
 
-/* A fault that is planned to hit the server inside a callback. Each run of the callback gives two chances for the fault: on
- * entry and before returning. `time` is how long the host then stays paused or down, in nanoseconds. */
+/* A fault that is planned to hit the server inside a callback, either on entry or just before the return. `time` is how
+ * long the host then stays paused or down, in nanoseconds. */
 struct trap {
-	unsigned in; /* chances left until the fault hits; 0 if no fault is planned */
+	/* Countdown to the fault, in entries to and returns from the callback; 0 if no fault is planned. */
+	unsigned in;
 	enum blow blow;
 	uint64_t time;
 };
@@ -53,20 +53,21 @@ extern struct host {
 	/* In simulated time, `away` is when the host's pause or downtime ends, and `due` is when its server runs next. */
 	uint64_t away, due;
 	bool busy, leaves;
-	/* True if the server paused while reading the clock. The checks then excuse a grant after the session expired. */
+	/* True if the server was paused while it read the clock. It then has a stale time, so it is allowed to grant a lock
+	 * after its session's deadline. */
 	bool dozed;
 	struct trap traps[POINTS];
 	jmp_buf crash;
 
-	/* The fields below are only for the checks in judge*.c and for the test scenarios. */
-	/* Nonzero if this host can detect the last restore, because the restore lost batches that the host had applied. The
-	 * value is the combined hash of all batches that the host had applied by then. */
+	/* Only the checks in judge*.c and the tests use the fields below. */
+	/* Nonzero if this host must notice the last restore of etcd, because the restore lost batches that the host had
+	 * applied. The value is a hash of all batches that the host had applied by then. */
 	uint64_t witness;
 	bool leapt;    /* true once the host's CLOCK_BOOTTIME has jumped */
-	bool faulty;   /* true if a scenario has corrupted the host's state on purpose */
-	bool cloned;   /* true if a scenario gave the host a copy of another host's disk */
+	bool faulty;   /* true if a test has corrupted the host's state on purpose */
+	bool cloned;   /* true if a test gave the host a copy of another host's disk */
 	unsigned gaps; /* number of gaps in the host's audit log */
-	/* Number of committed batches at which the judge next checks this host's job records. */
+	/* The host's job records are next checked when the cluster's log has this many batches. */
 	uint64_t jobs_due;
 	struct text said;
 } hosts[HOSTS_MAX];
@@ -74,11 +75,12 @@ extern struct host {
 /* Adds hosts until there are `count`. Their servers start as soon as simulated time advances. */
 void hosts_create(int count, uint32_t ttl_ms);
 
-/* Makes `host` act as an old release that supports the protocol only up to version `rules`. Pauses the other hosts, so that
- * `host` joins first. Call this before the server of `host` starts. */
+/* Makes `host` act as an old release, which knows the cluster's rules only up to version `rules`. Pauses the other hosts,
+ * so that `host` joins first. Call this before the server of `host` starts. */
 void host_make_old(struct host *host, uint32_t rules);
 
-/* Simulates an upgrade of `host`, a struct host. Once its server is idle, restarts it with the newest rules version. */
+/* Simulates an upgrade: restarts the server of `host` with the newest rules version, as soon as the server is idle. `host`
+ * points to a struct host. */
 void host_upgrade(void *host);
 
 /* Reboots `host` as a clone of the host whose configuration is `image`, with the same host name and host id. */
@@ -99,8 +101,8 @@ void host_wake(struct host *host);
 /* Queues a reply from etcd for the host's server. */
 void host_receive(struct host *host, const struct etcd_reply *reply);
 
-/* Hits the host with the fault `blow`, and keeps it paused or down for `time` nanoseconds. Does nothing while the server is
- * in the middle of a run, such as when it is paused inside a callback. */
+/* Hits the host with the fault `blow`, and keeps it paused or down for `time` nanoseconds. Does nothing while the server's
+ * code is executing or is paused inside a callback. */
 void host_strike(struct host *host, enum blow blow, uint64_t time);
 
 /* host_is() returns true if the host has a running server that is in `state`. host_said() returns true if the host's

@@ -1,4 +1,4 @@
-/* Tests of rules 30 and 31 in fs/cluster/README.md: cloned computers, and the log's timestamps after an outage. See
+/* Tests rules 30 and 31 in fs/cluster/README.md: cloned computers, and the timestamps in the audit log after an outage. See
  * story.h. */
 #include <stdlib.h>
 

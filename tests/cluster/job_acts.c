@@ -1,4 +1,5 @@
-/* Actions of simulated processes on job records: watch, forget, acknowledge and report an outcome. See process.h. */
+/* Lets simulated processes watch a job, delete its record, acknowledge its trouble, and report its exit code. See
+ * process.h. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

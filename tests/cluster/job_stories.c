@@ -1,5 +1,5 @@
-/* Tests of rules 52, 53 and 58 in fs/cluster/README.md: claims that take several slots, the outcomes of jobs, and retries.
- * The host h2 begins with rules version 2. See story.h. */
+/* Tests rules 52, 53 and 58 in fs/cluster/README.md: claims that take several slots, the exit codes of jobs, and retries.
+ * One host, h2, begins as an old release with rules version 2. See story.h. */
 #include "core/view/obstacle.h"
 #include "fs/cluster/machine/machine.h"
 #include "story.h"

@@ -1,4 +1,5 @@
-/* Checks freezes, the option `ignore` and holders' reasons against the audit lines of `observer`. See judge.h. */
+/* Uses the audit log to check freezes, the option `ignore` that bypasses them, and the reasons that holders give for their
+ * holds. See judge.h. */
 #include "fs/cluster/machine/machine.h"
 #include "judge.h"
 

@@ -1,4 +1,4 @@
-/* Checks leases, cooldowns, `latest`, slot numbers and the outcomes of jobs. See judge.h. */
+/* Checks leases, cooldowns, the option `latest`, slot numbers and the exit codes of jobs. See judge.h. */
 #include "core/view/obstacle.h"
 #include "core/base/scan.h"
 #include "core/rules/hosts.h"

@@ -1,5 +1,5 @@
-/* Checks that each checkpoint which etcd's pointer key names loads as the state that `observer` had at that batch. See
- * judge.h. */
+/* Checks the checkpoints that are stored in etcd. Loading one must give the state that the judge's own state machine had at
+ * the same batch. See judge.h. */
 #include <inttypes.h>
 #include <stdio.h>
 

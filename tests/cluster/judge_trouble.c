@@ -1,5 +1,5 @@
-/* Checks the `guard` mark on grants, outcomes reported before the release, and acknowledgements against the audit lines of
- * `observer`. See judge.h. */
+/* Checks three things in the audit log: grants that are marked as made to `lokt guard`, exit codes that are reported before
+ * the release, and acknowledgements of a job's trouble. See judge.h. */
 #include <stdlib.h>
 
 #include "fs/cluster/machine/machine.h"

@@ -1,5 +1,5 @@
-/* Test of rule 61 in fs/cluster/README.md: freeze labels, frozen prefixes, the option `ignore`, and holders' reasons. The
- * host h2 begins with rules version 4. See story.h. */
+/* Tests rule 61 in fs/cluster/README.md: freezes with a freeze label or on a name prefix, the option `ignore` that bypasses
+ * freezes, and the reasons given for holds. One host, h2, begins as an old release with rules version 4. See story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"
 

@@ -1,4 +1,4 @@
-/* Actions of simulated processes with leases, and with the options `every` and `latest`. See process.h. */
+/* Lets simulated processes use leases, cooldowns and the option `latest`. See process.h. */
 #include <stdio.h>
 #include <stdlib.h>
 

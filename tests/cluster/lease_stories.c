@@ -1,5 +1,5 @@
-/* Tests of rules 23 to 29 in fs/cluster/README.md, which came with rules version 2. They cover waiting leases, `latest`
- * and catching up, among others. See story.h. */
+/* Tests rules 23 to 29 in fs/cluster/README.md, which came with rules version 2. They cover requests that wait for a lease,
+ * the option `latest`, and hosts that catch up with the cluster's log, among other things. See story.h. */
 #include "core/rules/hosts.h"
 #include "fs/cluster/machine/machine.h"
 #include "story.h"

@@ -1,4 +1,4 @@
-/* Tests of rules 56 and 57 in fs/cluster/README.md: a session and its holds survive while a new server loads the cluster's
+/* Tests rules 56 and 57 in fs/cluster/README.md: a session and its holds survive while a new server loads the cluster's
  * state. See story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"

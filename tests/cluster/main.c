@@ -1,4 +1,5 @@
-/* lokt-cluster-sim: some hosts and their etcd in memory. See README.md. Exit: 0 no violation, 1 some, 64 usage. */
+/* This is the main program of lokt-cluster-sim, which simulates several hosts and their etcd in memory. See README.md. It
+ * exits with 0 if all checks pass, 1 if a check fails, and 64 on a usage error. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

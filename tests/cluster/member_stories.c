@@ -1,4 +1,5 @@
-/* Tests of rules 47 and 48 in fs/cluster/README.md: etcd's members have different logs or revisions. See story.h. */
+/* Tests rules 47 and 48 in fs/cluster/README.md: what hosts do when etcd's members disagree about the cluster's log or
+ * about revision numbers. See story.h. */
 #include <inttypes.h>
 #include <stdio.h>
 

@@ -1,4 +1,4 @@
-/* Tests of rules 19 to 22 in fs/cluster/README.md: an operator compacts or restores etcd. See story.h. */
+/* Tests rules 19 to 22 in fs/cluster/README.md: an operator compacts or restores etcd. See story.h. */
 #include "core/rules/hosts.h"
 #include "fs/cluster/machine/machine.h"
 #include "story.h"

@@ -1,5 +1,5 @@
-/* The callbacks that the cluster code makes into a simulated server. The server may pause or crash in each callback,
- * before or after its effect. See host.h. */
+/* Implements the callbacks that the cluster code makes into a simulated server. The server may pause or crash at the start
+ * or at the end of each callback. See host.h. */
 #include <stdlib.h>
 
 #include "judge.h"

@@ -1,10 +1,11 @@
 #!/usr/bin/env -S python3 -B
-"""Plants faults in copies of the cluster's sources, and checks that the simulator catches each.
+"""Plants bugs ("faults") in copies of the cluster's sources, and checks that the simulator catches each one.
 
     plant.py write OUT-DIRECTORY SOURCE…   writes the copies; LOKT_PLANT=<fault> enables that fault in them
-    plant.py check PROGRAM [ARGUMENT…]     runs each fault with the story of its rule, or with these arguments
+    plant.py check PROGRAM [ARGUMENT…]     runs PROGRAM once for each fault: with ARGUMENT… if given,
+                                           or else on the test of the rule that the fault breaks
 
-Exit: 0 all are planted or caught · 1 one is not.
+Exits with 0 if all faults were planted or caught, and with 1 otherwise.
 """
 
 import os

@@ -1,16 +1,21 @@
-/* Processes and their requests. A process has one request and one hold at a time. */
+/* Simulates the processes that use a mount, and their requests. A process has at most one request and one hold at a
+ * time. */
 #ifndef TESTS_CLUSTER_PROCESS_H
 #define TESTS_CLUSTER_PROCESS_H
 
 #include "host.h"
 
-/* The owner label of a lease. Each lease gets a new label, so that a late removal cannot hit the next lease. */
+/* The owner label of a lease, which names its holder. Each lease gets a new label, so that a delayed request to remove one
+ * lease cannot remove a later lease. */
 struct label {
 	char text[32];
-	bool given_up; /* a process has asked to remove or break its lease */
-	/* Token of the label's last grant: [0] before a restore, [1] after it. */
+	/* True once a process has asked to remove or break the lease with this owner label. */
+	bool given_up;
+	/* Token of the last grant to this owner label. Index 0 is for the time before a restore of etcd, and index 1 for
+	 * the time after it. */
 	uint64_t tokens[2];
-	/* Ticket (request number) of the last grant whose check for conflicts has counted this label as a holder. */
+	/* Number of the request for which judge_grant() last counted this lease as a holder. It keeps a lease that several
+	 * processes share from being counted twice. */
 	uint64_t counted;
 };
 
@@ -18,7 +23,8 @@ struct label {
 struct request {
 	struct list line; /* link in host::requests */
 	struct process *process;
-	/* The event for the cluster's log; its ticket, the request's number, is unique among all hosts. */
+	/* The request as an event for the cluster's log. `proposal.ticket` is the request's number, which is unique among
+	 * all hosts. */
 	struct proposal proposal;
 	struct spec spec;
 	struct change change;
@@ -26,53 +32,61 @@ struct request {
 	struct label *label;   /* owner label, if the request is about a lease; else NULL */
 	bool read, interrupted, done;
 	bool starved; /* true if an allocation failed while a server read the request */
-	bool blind;   /* true if the server was still loading the state when it read the request */
+	/* True if the server read the request while it was still loading the cluster's state. */
+	bool blind;
 	uint64_t asked; /* simulated time at which the process made the request */
-	/* Time on the host's clock when the answer is due or, after a grant, when the hold's TTL ends. */
+	/* Time on the host's clock by which the request must be answered. After a grant, the time at which the hold's TTL
+	 * ends. */
 	uint64_t due;
 	uint64_t count; /* number of batches in etcd when the request was made */
 	struct answer answer;
-	/* Values at the time of the answer: `server` is host::servers, and `rules` is the cluster's rules version. */
+	/* Recorded when the request was answered: `server` is how many servers had ended on the host, and `rules` is the
+	 * cluster's rules version. */
 	unsigned server, rules;
 
-	/* The next fields describe the hold of a granted request. `session` is the ordinal of the host's session at the
-	 * answer. */
+	/* The next fields describe the hold of a granted request. `session` is the number of the host's session in which
+	 * the request was answered. */
 	uint32_t session;
 	uint64_t renewed; /* simulated time from which the hold's TTL runs */
 	bool lost;        /* true once the process has learned that the hold is lost */
 	bool broken;      /* true once a process has asked to break or prune the hold */
 
-	/* The next fields describe the cooldown that a grant with the option `every` began. */
+	/* The next fields describe the cooldown that this request's grant began, if the request has the option `every`. */
 	bool cleared; /* true once a process has asked to end the grant's cooldown */
 	struct cooling {
-		/* Simulated time of the grant's commit, and the grant's token. */
+		/* `since` is the simulated time at which the grant was committed, and `token` is the grant's token. */
 		uint64_t since, token;
 		uint64_t run; /* simulated time of the last grant or retry in this cooldown */
 		struct session_id session;
-		/* True if the next grant came during the cooldown, so this grant must have been withdrawn. */
+		/* True if the lock was granted again during this grant's cooldown. That is legal only if this grant was
+		 * withdrawn, so its process must never receive it. */
 		bool withdrawn;
 	} cools;
 
 	/* What the cluster's log says about the request. fates[0] applies before a restore of etcd, and fates[1] after
 	 * it. */
 	struct fate {
-		/* Positions of the request's first and last commit among all committed requests. They are 0 if it was
-		 * never committed. */
+		/* `first` and `order` number the first and the latest commit of this request, counting the commits of all
+		 * requests. Both are 0 if the request was never committed. */
 		uint64_t first, order;
-		/* Earliest queue position that the request may have, on the scale of `order`. */
+		/* Earliest position that the request may have in a lock's queue. It equals `order`, unless the process may
+		 * get back the position of an interrupted request. */
 		uint64_t place;
 		struct session_id session;
 		bool decided, ok;
-		bool frozen; /* true if a freeze has refused the request */
+		bool frozen; /* true if the request was refused because its lock is frozen */
 		/* True if the request needed a newer rules version than the cluster had. */
 		bool early;
-		/* True if the request has `ignore`, and the rules version supports it. */
+		/* True if the request has the option `ignore`, which bypasses freezes, and the cluster's rules version
+		 * supports that option. */
 		bool has_pass;
-		/* True if the request is marked as coming from `lokt guard`, and the rules version supports that mark. */
+		/* True if the request is marked as coming from `lokt guard`, and the cluster's rules version supports that
+		 * mark. */
 		bool has_mark;
 		uint64_t value;
-		uint64_t claim; /* claim id of the request in the session that decided it */
-		/* Numbers of two batches: `sent` carried the request, and `count` decided it. */
+		uint64_t claim; /* id that the engine uses for the request's wait or hold */
+		/* `sent` is the number of the batch that contained the request. `count` is the number of the batch in which
+		 * the request was granted or refused. */
 		uint64_t sent, count;
 	} fates[2];
 };
@@ -82,11 +96,14 @@ struct process {
 	struct host *host;
 	struct actor who; /* the process's identity; the same pids are in use on all hosts */
 	struct request *last, *hold;
-	uint64_t open;         /* node number of a file that the process keeps open, or 0 */
-	uint32_t open_session; /* the host's session when the process opened the file `open` */
-	/* Queue position (a fate::order) that the process may get back after an interrupted request. 0 if there is none. */
+	uint64_t open; /* node number of a file that the process keeps open, or 0 */
+	/* Number of the host's session in which the process opened the file `open`. */
+	uint32_t open_session;
+	/* Position in a lock's queue that the process had when its request was interrupted, and that its next request may
+	 * get back. It is a value of fate::order, or 0 for none. */
 	uint64_t place;
-	uint64_t place_until; /* time on the cluster's clock at which `place` expires */
+	/* Time on the cluster's clock until which the process may get back its queue position, `place`. */
+	uint64_t place_until;
 };
 
 extern struct process *processes;
@@ -114,7 +131,7 @@ void processes_kill(struct host *host);
  * leases/, or NULL. The caller may set more fields until simulated time advances. */
 struct request *ask(struct process *process, enum event_kind kind, const char *spec);
 
-/* Returns the request with this ticket, or NULL. */
+/* Returns the request whose number is `ticket`, or NULL. */
 struct request *request_find(uint64_t ticket);
 
 /* Acts as the server that reads `request` from the kernel, and proposes it to the cluster. */
@@ -123,14 +140,15 @@ void request_propose(struct request *request);
 /* Acts as the server that reads the interrupt of `request`, and proposes the interrupt to the cluster. */
 void request_withdraw(struct request *request);
 
-/* Delivers the cluster's answer to the process that asked, and has the judge check it. */
+/* Delivers the cluster's answer to the process that asked, and checks that the answer is correct. */
 void request_answer(const struct answer *answer);
 
-/* Registers the holds of the processes on `host` with `cluster`, the state of its new server. Returns false if memory
- * runs out. */
+/* After a server restart on `host`, registers the holds of the host's processes with the new server's `cluster`. Returns
+ * false if memory runs out. */
 bool holds_adopt(struct host *host, struct cluster *cluster);
 
-/* Has a process ask whether its hold is lost. */
+/* Asks the host's server whether `hold` is lost. If so, marks the hold as lost and checks that the loss has a valid
+ * reason. */
 void hold_poll(struct request *hold);
 
 /* acts.c */
@@ -147,23 +165,26 @@ struct request *act_renew(struct process *process);
 /* Has `process` ask to break `hold`, which may belong to any process. Returns the request. */
 struct request *act_break(struct process *process, struct request *hold);
 
-/* Ends the process's own hold with this outcome. act_release() chooses one itself. */
+/* Releases the hold of `process`, and reports `outcome` as the job's exit code or signal. */
 void act_release_with(struct process *process, uint32_t outcome);
 
-/* Sometimes releases `hold` at once. Called inside a server's callback about the hold, where the daemon also closes a
- * hold whose process has ended. */
+/* Releases `hold` with a chance of one in eight, from inside a server's callback. This imitates the daemon, which closes a
+ * hold inside a callback if the holder has exited. */
 void act_at_once(const struct request *hold);
 
-/* Has a process act at random until `acts_end`, with pauses of up to `acts_pause`. */
+/* Has `process` take random actions until the simulated time `acts_end`. It pauses for up to `acts_pause` nanoseconds
+ * between actions. */
 void act_on(void *process);
 
-/* Has a mostly idle process act until `acts_end`. It waits for one lock, keeps it until the hold is lost, and asks again. */
+/* Has `process` take a lock, keep it until the hold is lost, and ask again. It repeats this until the simulated time
+ * `acts_end`. */
 void act_rarely(void *process);
 extern uint64_t acts_end, acts_pause;
 
 /* lease_acts.c */
 
-/* Uid of the requests in lease_acts.c; they share one, since `latest` only replaces requests of the same user. */
+/* The uid of the requests in lease_acts.c. They need the same uid, because a request with the option `latest` replaces only
+ * waiters of the same user. */
 #define CREW 7
 
 /* Asks for a lease with a new owner label. Returns the request. */
@@ -172,56 +193,59 @@ struct request *act_lease(struct process *process, const char *spec);
 /* Repeats the request `earlier` with the same spec, user and owner label. Returns the new request. */
 struct request *act_again(struct process *process, const struct request *earlier);
 
-/* Repeats the request `lease` with the same user and owner label, with `reenter` and without `latest`. Returns the new
- * request. */
+/* Repeats the request `lease` with the same user and owner label, but adds the option `reenter` and drops the option
+ * `latest`. Returns the new request. */
 struct request *act_reenter(struct process *process, const struct request *lease);
 
-/* Renews or removes the process's own lease. */
+/* Asks to renew or remove the lease of `process`, as `kind` says. Returns the request. */
 struct request *act_on_lease(struct process *process, enum event_kind kind);
 
-/* Ends the cooldown that a grant began. */
+/* Has `process` ask to end the cooldown that `grant` began. Returns the request. */
 struct request *act_clear(struct process *process, struct request *grant);
 
-/* Asks at random for a lease, or for a hold with `every`, `latest` or slots. */
+/* Has `process` make one random request that involves a lease, a cooldown, the option `latest` or a pool. */
 void act_on_queues(struct process *process);
 
 /* job_acts.c */
 
-/* Asks as user `uid` to forget the job of `file` in jobs/. Only uid 0 is an admin. Returns the request. */
+/* Asks as user `uid` to delete the job record jobs/`file`. Only uid 0 is an admin. Returns the request. */
 struct request *act_forget(struct process *process, const char *file, uint32_t uid);
 
-/* Asks as user `uid` to acknowledge the job of `file` in jobs/. Only uid 0 is an admin. Returns the request. */
+/* Asks as user `uid` to acknowledge that the job jobs/`file` has failed or is overdue. Only uid 0 is an admin. Returns the
+ * request. */
 struct request *act_ack(struct process *process, const char *file, uint32_t uid);
 
-/* Asks to import the watch in `spec`, such as "a@overdue=1h", for user `uid`. Returns the request. */
+/* Asks to import a watched job of user `uid`, as if from another mount. `spec` names the job and says when it is overdue,
+ * as in "a@overdue=1h". Returns the request. */
 struct request *act_import_watch(struct process *process, const char *spec, uint32_t uid);
 
-/* Reports the job's outcome for the hold of `process`, without releasing the hold. Returns the request. */
+/* Reports `outcome`, a job's exit code or signal, for the hold of `process` without releasing the hold. Returns the
+ * request. */
 struct request *act_outcome(struct process *process, uint32_t outcome);
 
-/* Returns true if `request` imports a watch, as those of act_import_watch() do. */
+/* Returns true if `request` imports a watched job, which is a job with an `overdue` time. */
 static inline bool imports_watch(const struct request *request)
 {
 	return KIND(request) == EVENT_IMPORT && request->spec.overdue_ms;
 }
 
-/* Forgets or acknowledges a job, or imports a watch, at random. */
+/* Has `process` make one random request: delete a job's record, acknowledge a job's trouble, or import a watched job. */
 void act_on_jobs(struct process *process);
 
-/* Randomly makes a new request for a lock look like a job's. It may add a watch, the `guard` mark, or for a lease the
- * owner label that `lokt guard --grace` uses. */
+/* Randomly changes a new request for a lock so that it looks like a job's request. It may add the option `overdue`, mark
+ * the request as coming from `lokt guard`, or give a lease the owner label of `lokt guard --grace`. */
 void act_as_job(struct request *request);
 
-/* Gives a host the option max_jobs. */
+/* Sets the mount option max_jobs of `host`: at most `of_user` job records for each user, and `of_all` in total. */
 void jobs_limit(struct host *host, uint32_t of_user, uint32_t of_all);
 
-/* Prepares the hosts and processes for a run with job records. Sets `acts_watch`, so that act_on() also sets and imports
- * watches and forgets jobs. */
+/* Prepares the hosts and processes for a random run that tests job records. Sets `acts_watch`, so that the random actions
+ * include watching, importing and forgetting jobs. */
 void jobs_schedule(void);
 extern bool acts_watch;
 
-/* True if act_on() also uses `guard` marks, early outcomes and acknowledgements. If false, it draws no random number for
- * them. */
+/* True if the random actions include marking requests as coming from `lokt guard`, reporting an exit code before the
+ * release, and acknowledging a job's trouble. If false, no random number is drawn for these actions. */
 extern bool acts_trouble;
 
 /* freeze_acts.c */
@@ -232,39 +256,40 @@ struct request *act_freeze(struct process *process, const char *key, uint64_t tt
 /* Asks to lift the freeze whose file name in freezes/ is `key`. Returns the request. */
 struct request *act_unfreeze(struct process *process, const char *key);
 
-/* Asks to set `text` as the reason of the hold of `process`. `text` is not copied, so it must stay valid. Returns the
- * request. */
+/* Asks to attach `text` to the hold of `process`, as the reason why it holds the lock. `text` is not copied, so it must
+ * stay valid. Returns the request. */
 struct request *act_reason(struct process *process, const char *text);
 
-/* Sets or lifts a freeze at random, mostly one with a freeze label or on a name prefix. */
+/* Has `process` set or lift a random freeze. Most of these freezes have a freeze label or cover a name prefix. */
 void act_on_freezes(struct process *process);
 
-/* Randomly adds options to a new request for a lock: `ignore`, to pass freezes with one freeze label, and `frozen=wait`. */
+/* Randomly adds two options to a new request for a lock. `ignore` bypasses the freezes with a given freeze label, and
+ * `frozen=wait` waits for a freeze to end. */
 void act_with_pass(struct request *request);
 
-/* True if act_on() also uses freeze labels, frozen prefixes, `ignore` and reasons. If false, it draws no random number
- * for them. */
+/* True if the random actions include freezes with a freeze label or on a name prefix, the option `ignore`, and giving a
+ * reason for a hold. If false, no random number is drawn for these actions. */
 extern bool acts_label;
 
 /* file_acts.c */
 
-/* Creates, removes or renames a name in files/. */
+/* Asks to create, remove or rename files/`name`, as `kind` says. Returns the request. */
 struct request *act_change(struct process *process, enum record_kind kind, const char *name);
 
 /* Asks for a flock(2) or fcntl(2) lock on files/f, whose node number is `file`. Returns the request. */
 struct request *act_flock(struct process *process, uint64_t file);
 
-/* Asks to append the new request's ticket number to `file`, through the locked descriptor if the process has one. Returns
- * the request. */
+/* Asks to append a unique number, the request's ticket, to `file`. If `process` holds a lock on the file, the write uses
+ * the locked descriptor. Returns the request. */
 struct request *act_append(struct process *process, uint64_t file);
 
-/* Does something at random to a file. */
+/* Has `process` do one random operation in files/ or run/, such as creating, locking or writing a file. */
 void act_on_file(struct process *process);
 
-/* Sets node::opens in a host's engine from what its processes have open. */
+/* For each file in the engine of `host`, sets node::opens to the number of the host's processes that have the file open. */
 void opens_count(const struct host *host);
 
-/* Asks for a random change in run/. */
+/* Has `process` ask for a random change to the files in run/. Returns the request. */
 struct request *act_in_run(struct process *process);
 
 #endif

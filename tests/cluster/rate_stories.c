@@ -1,4 +1,4 @@
-/* Tests of rules 54 and 55 in fs/cluster/README.md: requests share commits, and a compaction leaves etcd's recent history
+/* Tests rules 54 and 55 in fs/cluster/README.md: requests share commits, and a compaction leaves etcd's recent history
  * for other programs. See story.h. */
 #include "story.h"
 

@@ -1,5 +1,5 @@
-/* Test of rule 59 in fs/cluster/README.md: all hosts have the job records. The host h2 begins with rules version 4. See
- * story.h. */
+/* Tests rule 59 in fs/cluster/README.md: all hosts have the same job records. One host, h2, begins as an old release with
+ * rules version 4. See story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"
 

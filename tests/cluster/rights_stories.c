@@ -1,5 +1,5 @@
-/* Test of rule 60 in fs/cluster/README.md: all hosts obey declarations, even a host whose knowledge of its caller's rights
- * is out of date. The host h2 begins with rules version 4. See story.h. */
+/* Tests rule 60 in fs/cluster/README.md: the access rights set in declared/ apply on all hosts, even on a host whose view
+ * of them is out of date. One host, h2, begins as an old release with rules version 4. See story.h. */
 #include "core/state/declared.h"
 #include "core/state/job.h"
 #include "fs/cluster/machine/machine.h"

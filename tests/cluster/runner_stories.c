@@ -1,4 +1,4 @@
-/* Tests of rules 45 and 46 in fs/cluster/README.md: short-lived hosts such as CI runners, and the files that they leave.
+/* Tests rules 45 and 46 in fs/cluster/README.md: short-lived hosts such as CI runners, and the files that they leave.
  * See story.h. */
 #include "core/state/node.h"
 #include "fs/cluster/machine/machine.h"

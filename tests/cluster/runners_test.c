@@ -1,5 +1,5 @@
-/* Tests thousands of short-lived hosts, such as CI runners, that join and leave. Their batches go straight into one state
- * machine. Prints the CPU time per runner. */
+/* Tests thousands of short-lived hosts, such as CI runners, that join and leave a cluster. The test feeds their batches
+ * straight into one state machine, and prints the CPU time per host. */
 #include <stdio.h>
 #include <time.h>
 

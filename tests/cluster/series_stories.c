@@ -1,5 +1,5 @@
-/* Tests of rules 35 to 37 in fs/cluster/README.md: checkpoints that are stored as a series of deltas. The judge loads each
- * stored checkpoint. See story.h. */
+/* Tests rules 35 to 37 in fs/cluster/README.md: a checkpoint is stored as a series of deltas. Each stored checkpoint is
+ * loaded again and checked. See story.h. */
 #include <stdio.h>
 
 #include "core/state/node.h"

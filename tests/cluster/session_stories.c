@@ -1,4 +1,4 @@
-/* Tests of rules 1 to 9 in fs/cluster/README.md, which are mainly about sessions and their deadlines. See story.h. */
+/* Tests rules 1 to 9 in fs/cluster/README.md, which are mainly about sessions and their deadlines. See story.h. */
 #include "core/rules/hosts.h"
 #include "story.h"
 

@@ -1,4 +1,4 @@
-/* Test of rule 44 in fs/cluster/README.md: hosts back off when etcd or their link to it is slow. See story.h. */
+/* Tests rule 44 in fs/cluster/README.md: hosts back off when etcd or their link to it is slow. See story.h. */
 #include "story.h"
 
 #define CALLS(host, kind) net.hosts[host].calls[kind]

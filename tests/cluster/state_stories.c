@@ -1,4 +1,4 @@
-/* Tests of rules 10 to 18 in fs/cluster/README.md, about the replicated state: reloads, checkpoints, restores, wrong
+/* Tests rules 10 to 18 in fs/cluster/README.md, about the replicated state: reloads, checkpoints, restores, wrong
  * clocks and a full etcd, among others. See story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"

@@ -1,5 +1,5 @@
-/* The stories and their helper functions. A story is a scripted test of one numbered rule of fs/cluster/README.md. The
- * judge checks a story as it checks a random run. */
+/* Declares the stories and their helper functions. A story is a scripted test of one numbered rule of fs/cluster/README.md.
+ * The checks of judge.h apply to stories as well as to random runs. */
 #ifndef TESTS_CLUSTER_STORY_H
 #define TESTS_CLUSTER_STORY_H
 
@@ -11,28 +11,27 @@
 
 #define expect(condition) must(condition, "%s() expected %s", __func__, #condition)
 
-/* The stories (scripted tests) of the rules in fs/cluster/README.md. Each list ends with NULL, and each story begins with
- * three serving hosts. The first seven lists cover rules 1 to 9, 10 to 18, 19 to 22, 23 to 29, 30 and 31, 32 to 34, and
- * 35 to 37. */
+/* The lists of scripted tests, with one test for each numbered rule in fs/cluster/README.md. Each list ends with NULL, and
+ * each test begins with three serving hosts. These seven lists cover rules 1 to 37, in order. */
 extern void (*const session_stories[])(void), (*const state_stories[])(void),
 	(*const operator_stories[])(void), (*const lease_stories[])(void),
 	(*const host_stories[])(void), (*const etcd_stories[])(void),
 	(*const series_stories[])(void);
-extern void (*const quiet_stories[])(void);    /* tests of rules 42 and 43 */
-extern void (*const runner_stories[])(void);   /* tests of rules 45 and 46 */
-extern void (*const member_stories[])(void);   /* tests of rules 47 and 48 */
-extern void (*const slow_stories[])(void);     /* test of rule 44 */
-extern void (*const beat_stories[])(void);     /* tests of rules 38 to 41 */
-extern void (*const cooldown_stories[])(void); /* tests of rules 49 to 51 */
-extern void (*const job_stories[])(void);      /* tests of rules 52 and 53 */
-extern void (*const rate_stories[])(void);     /* tests of rules 54 and 55 */
-extern void (*const load_stories[])(void);     /* tests of rules 56 and 57 */
-extern void (*const retry_stories[])(void);    /* test of rule 58 */
-extern void (*const record_stories[])(void);   /* test of rule 59 */
-extern void (*const rights_stories[])(void);   /* test of rule 60 */
-extern void (*const label_stories[])(void);    /* test of rule 61 */
-extern void (*const etcd_id_stories[])(void);  /* test of rule 62 */
-extern void (*const trouble_stories[])(void);  /* test of rule 63 */
+extern void (*const quiet_stories[])(void);    /* tests of rules 42 and 43: no needless commits */
+extern void (*const runner_stories[])(void);   /* tests of rules 45 and 46: short-lived hosts */
+extern void (*const member_stories[])(void);   /* tests of rules 47 and 48: etcd's members differ */
+extern void (*const slow_stories[])(void);     /* test of rule 44: etcd is slow */
+extern void (*const beat_stories[])(void);     /* tests of rules 38 to 41: beats */
+extern void (*const cooldown_stories[])(void); /* tests of rules 49 to 51: cooldowns */
+extern void (*const job_stories[])(void);      /* tests of rules 52 and 53: slots and exit codes */
+extern void (*const rate_stories[])(void);     /* tests of rules 54 and 55: the load on etcd */
+extern void (*const load_stories[])(void);     /* tests of rules 56 and 57: slow server starts */
+extern void (*const retry_stories[])(void);    /* test of rule 58: the option `retry` */
+extern void (*const record_stories[])(void);   /* test of rule 59: job records */
+extern void (*const rights_stories[])(void);   /* test of rule 60: access rights */
+extern void (*const label_stories[])(void);    /* test of rule 61: freeze labels */
+extern void (*const etcd_id_stories[])(void);  /* test of rule 62: etcd's cluster id */
+extern void (*const trouble_stories[])(void);  /* test of rule 63: jobs in trouble */
 
 /* Returns a new process on a host. */
 struct process *on(int host);
@@ -55,18 +54,18 @@ void beats(int host, int count);
 /* Has host 0 commit batches until `count` more checkpoints are stored. */
 void checkpoints_pass(int count);
 
-/* Waits until the compaction that the last checkpoint asked for is done. */
+/* Lets enough simulated time pass for the hosts to compact etcd after the last checkpoint. */
 void compaction_passes(void);
 
-/* Creates files/f. Returns its number. */
+/* Creates the file files/f, and returns its node number. */
 uint64_t file_create(void);
 
-/* Asks to create or remove `file` in declared/, as `kind` says. The file's mode lets its Unix group take and freeze the
- * name. Returns the request. */
+/* Asks to create or remove `file` in declared/, as `kind` says. A new file lets the members of its Unix group take and
+ * freeze the lock that it declares. Returns the request. */
 struct request *declared_change(enum record_kind kind, const char *file);
 
-/* Returns a new unprivileged process on `host`. `member` says whether the host has found it to be in the Unix group of
- * the files that declared_change() creates. */
+/* Returns a new unprivileged process on `host`. If `member` is true, the process is in the Unix group that owns the files
+ * which declared_change() creates. */
 struct process *user_on(int host, bool member);
 
 /* Corrupts the next token number in the state of `host`, so that its grants differ from those of the other hosts. */
@@ -75,7 +74,7 @@ void corrupt(struct host *host);
 /* Adds hosts one at a time, until `count` hosts are serving. */
 void hosts_grow(int count);
 
-/* Waits until all hosts serve. */
+/* Waits until all hosts have joined the cluster and serve requests. */
 void all_serve(void);
 
 #endif

@@ -1,5 +1,6 @@
-/* Test of rule 63 in fs/cluster/README.md: grants marked as those of `lokt guard`, outcomes reported before the release,
- * and acknowledgements. The host h2 begins with rules version 5. See story.h. */
+/* Tests rule 63 in fs/cluster/README.md: grants that are marked as made to `lokt guard`, exit codes that are reported
+ * before the release, and acknowledgements of a job's trouble. One host, h2, begins as an old release with rules version 5.
+ * See story.h. */
 #include "fs/cluster/machine/machine.h"
 #include "story.h"
 

@@ -1,4 +1,5 @@
-/* The simulation's clock, random numbers and memory. Each run is a process of its own, so all globals begin as zero. */
+/* Provides the simulation's clock, random numbers and memory allocation. Each run has a new process, so all globals begin
+ * as zero. */
 #ifndef TESTS_CLUSTER_WORLD_H
 #define TESTS_CLUSTER_WORLD_H
 
@@ -11,10 +12,10 @@
 #define HOSTS_MAX 8
 #define HOSTS (world.hosts)
 #define MEMBERS 3
-#define DRIFT 45 /* thousandths by which a clock may be fast or slow */
+#define DRIFT 45 /* most that a host's clock may run fast or slow, in thousandths */
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
-/* Sums over all runs. */
+/* Statistics of the simulator, added up over all its runs. */
 struct tally {
 	uint64_t seconds, batches, grants, faults, crashes, sessions, restores;
 };
@@ -27,14 +28,14 @@ extern struct world {
 	struct heap *heap; /* heap of the server whose code is running, or NULL */
 } world;
 
-/* The memory of one server. */
+/* The memory that one simulated server has allocated. */
 struct heap {
 	struct list blocks;
 	/* Planned allocation failures: the next `fails_in` allocations succeed, and then `failures` allocations fail. */
 	unsigned fails_in, failures;
 };
 
-/* Frees all that a server has allocated. */
+/* Frees all memory in `heap`. */
 void heap_clear(struct heap *heap);
 
 /* Returns a random number below `n`. */
@@ -47,37 +48,37 @@ bool one_in(uint64_t n);
 uint64_t some_time(uint64_t most);
 #define ANY(array) (array)[dice(COUNT(array))]
 
-/* Calls `act` after a delay. */
+/* Schedules the call act(what) for `delay` nanoseconds of simulated time from now. */
 void later(uint64_t delay, void (*act)(void *), void *what);
 
-/* Advances simulated time by `time` nanoseconds, and runs all that becomes due. A host pauses by calling this inside a
- * callback. */
+/* Advances simulated time by `time` nanoseconds, and makes the scheduled calls that become due. A server's callback may
+ * call this function to simulate a pause of its host. */
 void pass(uint64_t time);
 
-/* Prints a line for --story. */
+/* Prints a line of trace output, if the simulator was started with --story. */
 #define tell(...) (world.tells ? line_print(__VA_ARGS__) : (void)0)
 void line_print(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
-/* Ends the run with a violation, unless the condition holds. */
+/* Unless `condition` is true, prints the printf-style message and ends the run as failed. */
 #define must(condition, ...)                                                                       \
 	((condition) ? (void)0 : (line_print("violation: " __VA_ARGS__), fail()))
 _Noreturn void fail(void);
 
-/* Lets time pass until the condition holds, which it must within `limit`. */
+/* Advances simulated time until `condition` is true. Fails the run if that takes `limit` nanoseconds. */
 #define await(limit, condition)                                                                    \
 	for (const uint64_t end_ = world.now + (limit); !(condition); pass(1 + (limit) / 2000))    \
 	must(world.now < end_, "%s() waited in vain for %s", __func__, #condition)
 
-/* Runs the random schedule of requests and faults that `seed` selects. */
+/* Runs one simulation with random requests and faults, which `seed` selects. */
 void schedule_run(uint64_t seed);
 
-/* Runs the story (scripted test) of the rule with this number in fs/cluster/README.md. */
+/* Runs the scripted test of rule number `rule` in fs/cluster/README.md. */
 void rule_run(uint64_t rule);
 
-/* Runs the schedule of `seed`, and then feeds damaged copies of its batches and checkpoints to state machines. */
+/* Runs the random simulation of `seed`, and then feeds damaged copies of its batches and checkpoints to state machines. */
 void damage_run(uint64_t seed);
 
-/* Ends all faults and all work, and checks that the hosts come to rest in the same state. */
+/* Stops all faults, has the processes release their locks, and checks that all hosts end up in the same state. */
 void schedule_end(void);
 
 #endif

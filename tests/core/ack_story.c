@@ -1,4 +1,4 @@
-/* Stories about a person who acknowledges the trouble of a job, or forgets the job of one user. */
+/* Tests how a user acknowledges that a job is in trouble, and how the job record of a single user is deleted. */
 #include <stdio.h>
 
 #include "harness/declared_deed.h"

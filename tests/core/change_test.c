@@ -1,4 +1,5 @@
-/* The files of run/ and files/: the engine answers like a disk, and replaying the log gives the same files. */
+/* Tests changes to the files in run/ and files/. The engine must answer like an ordinary file system, and a replay of the
+ * audit log must give the same files. */
 #include <stdlib.h>
 #include <string.h>
 

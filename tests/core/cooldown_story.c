@@ -1,4 +1,4 @@
-/* Stories about `every`: a grant begins a cooldown on its names. */
+/* Tests the option `every`, with which a grant begins a cooldown on its locks. */
 #include "core/rules/cooldown.h"
 #include "core/view/obstacle.h"
 #include "harness/story.h"

@@ -1,4 +1,4 @@
-/* The cost of checking waiters for deadlocks, counted in steps. */
+/* Tests how much work deadlock detection takes as the number of waiters grows. The work is counted in search steps. */
 #include <stdio.h>
 
 #include "core/rules/deadlock.h"

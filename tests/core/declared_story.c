@@ -1,4 +1,5 @@
-/* Stories about declarations: which one governs a name, what declared/ accepts, and the sizes that it keeps. */
+/* Tests the files in declared/: which file applies to a lock, which files the folder accepts, and how a file fixes the size
+ * of a pool. */
 #include <string.h>
 
 #include "core/rules/change.h"

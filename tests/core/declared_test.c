@@ -1,5 +1,5 @@
-/* Random event sequences in which declarations change. The engine's results must agree with a naive search, with other
- * hosts, and with a replay of the log. */
+/* Tests random event sequences that change the files in declared/. The engine's results must agree with a naive search,
+ * with the engines of other hosts, and with a replay of the audit log. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,4 +1,4 @@
-/* Stories about the watch that a declaration puts on a name. */
+/* Tests jobs that are watched because their file in declared/ has the option `overdue`. */
 #include <string.h>
 
 #include "core/view/jobs.h"

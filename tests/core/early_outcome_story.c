@@ -1,4 +1,4 @@
-/* Stories about a command that ends before its hold, and about a run of `lokt guard` that reports no outcome. */
+/* Tests jobs that report their exit code before their hold ends, and runs of `lokt guard` that report no exit code. */
 #include <string.h>
 
 #include "core/state/job.h"

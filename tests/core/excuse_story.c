@@ -1,4 +1,5 @@
-/* Stories about the jobs that a freeze excuses, and the time that they get at its end. */
+/* Tests that an overdue job is not reported as in trouble while its lock is frozen, and that it gets extra time when the
+ * freeze ends. */
 #include "harness/declared_deed.h"
 #include "harness/job_deed.h"
 

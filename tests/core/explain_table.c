@@ -1,5 +1,5 @@
-/* Table tests of the messages that explain an invalid spec. Every refused spec has an explanation, and no valid spec has
- * one. */
+/* Tests the error messages for an invalid spec, which is a lock name with options. Every refused spec must have an
+ * explanation, and no valid spec may have one. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

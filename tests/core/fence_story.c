@@ -1,4 +1,4 @@
-/* Stories about fencing. When a lock on a file is broken, the holder's open file is fenced until the holder unlocks it,
+/* Tests fencing. When a lock on a file is broken, the former holder's writes to that file fail until it unlocks the file,
  * closes it or gets the lock again. */
 #include "harness/lock_deed.h"
 

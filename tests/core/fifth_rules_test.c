@@ -1,5 +1,6 @@
-/* Under version 5 of the rules, a host writes the same bytes about jobs as one of 0.5.0: its lines, its answers and its saved state.
- * The expected hash comes from this program, built against the engine of release 31f1912. */
+/* Tests compatibility with release 0.5.0. Under rules version 5, the engine must give exactly the same audit lines, answers
+ * and saved state for jobs as that release. The expected hash comes from this program, built against the engine of commit
+ * 31f1912. */
 #include <string.h>
 
 #include "core/engine.h"

@@ -1,5 +1,5 @@
-/* Stories about locks on files: whether a lock belongs to the open file or the process, how it converts between shared and
- * exclusive, and how it ends. */
+/* Tests flock(2) and fcntl(2) locks: whether a lock belongs to the open file or the process, how it converts between shared
+ * and exclusive, and how it ends. */
 #include "core/rules/deadlock.h"
 #include "harness/deed.h"
 #include "harness/lock_deed.h"

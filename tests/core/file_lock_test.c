@@ -1,5 +1,5 @@
-/* Random locks on files, in batches and with a log that fails. Holders exclude each other, and the log has every hold and
- * every fence.
+/* Tests random flock(2) and fcntl(2) operations, also in batches and while writes to the audit log fail. Holders must
+ * exclude each other. The log must record every hold, and every open file that is fenced because its lock was broken.
  *
  *	file_lock_test FIRST LAST: uses these seeds, instead of the usual few. */
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* Waiting for a lock on a file: the order, interrupts and deadlocks. */
+/* Tests waiting for a flock(2) or fcntl(2) lock: the order of waiters, interrupts and deadlocks. */
 #include "harness/lock_deed.h"
 
 static const struct opened alice = {.who = "alice", .file = NODE_FIRST, .handle = 1};

@@ -1,5 +1,6 @@
-/* Under version 1 of the rules, a host writes the same bytes as a host that knows only that version: the same audit lines,
- * answers and saved state. The expected hash comes from this program, built against the engine of release 8bc865d. */
+/* Tests compatibility with the release that knows only rules version 1. Under that version, the engine must give exactly
+ * the same audit lines, answers and saved state as that release. The expected hash comes from this program, built against
+ * the engine of commit 8bc865d. */
 #include <string.h>
 
 #include "core/base/spec.h"

@@ -1,4 +1,5 @@
-/* The cost of many holders of one lock. This test links a core that counts the basic blocks it runs. */
+/* Tests how the engine's work grows with the number of holders of one lock. To measure the work, it links a build of the
+ * engine that counts the basic blocks it executes. */
 #include <stdio.h>
 
 #include "core/engine.h"

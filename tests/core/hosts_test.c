@@ -1,4 +1,5 @@
-/* Tests claims that belong to a host of a cluster. Only that host, or the end of its session, ends their holds. */
+/* Tests holds in a cluster, where each hold belongs to a host. A hold may end only through its own host, or when that
+ * host's session ends. */
 #include "harness/check.h"
 #include "core/engine.h"
 #include "core/rules/hosts.h"

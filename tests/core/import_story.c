@@ -1,4 +1,4 @@
-/* Stories about leases, cooldowns, freezes and tokens that come from another mount. */
+/* Tests the import of leases, cooldowns, freezes and tokens from another mount. */
 #include <string.h>
 
 #include "core/base/timer.h"

@@ -1,4 +1,5 @@
-/* The index of a lock changes no result. The same random events run with it, without it, and with one that often lacks memory. */
+/* Tests that the index over a lock's holders and waiters changes no result. The same random events run three times: with
+ * the index, without it, and with an index that often runs out of memory. */
 #include <stdio.h>
 
 #include "core/engine.h"

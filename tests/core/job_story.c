@@ -1,4 +1,4 @@
-/* Stories about the records of jobs: what counts as a run, what a watch calls trouble, and what is kept. */
+/* Tests the job records: what counts as a run, when a watched job is in trouble, and which records are kept. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-/* Stories about freezes with a freeze label or on a name prefix, and who may set, change, lift and pass them. */
+/* Tests freezes that have a freeze label or cover a name prefix, and who may set, change, lift and bypass them. */
 #include <string.h>
 
 #include "core/base/timer.h"

@@ -1,4 +1,4 @@
-/* Stories about `latest`: a newer request replaces the one that waits. */
+/* Tests the option `latest`, with which a new request replaces an older request that is still waiting. */
 #include <string.h>
 
 #include "harness/story.h"

@@ -1,4 +1,5 @@
-/* Stories about leases that use the options of a lock's spec, such as a timeout. They wait in the same queue as opens. */
+/* Tests requests for leases that have the options of ordinary locks, such as a timeout. They wait in the same queue as the
+ * processes that open the lock. */
 #include <string.h>
 
 #include "harness/deed.h"

@@ -1,4 +1,4 @@
-/* Stories about the outcome of a job: in the line that ends its hold, in its cooldown, and in the metrics. */
+/* Tests how a job's exit code or signal shows in the audit line that ends its hold, in its cooldown, and in the metrics. */
 #include <string.h>
 
 #include "core/view/obstacle.h"

@@ -1,5 +1,5 @@
-/* Stories about requests with `ignore`, which pass the freezes that have one given freeze label. label_story.c tests who
- * may do so. */
+/* Tests the option `ignore`, with which a request bypasses the freezes that have a given freeze label. label_story.c tests
+ * who may use it. */
 #include "harness/declared_deed.h"
 #include "harness/replicas.h"
 

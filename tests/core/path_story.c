@@ -1,4 +1,5 @@
-/* A lock belongs to its file and is named by its path: renames, removals, freezes and status. */
+/* Tests that a lock on a file stays with the file, while the lock's name follows the file's path. It covers renames,
+ * removals, freezes and the status. */
 #include <string.h>
 
 #include "core/view/obstacle.h"

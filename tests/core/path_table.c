@@ -1,4 +1,5 @@
-/* Tables for path.h: paths as names of locks, and those names as file names. */
+/* Tests path.h with tables of examples: how a file's path becomes a lock name, and how that lock name is written as a file
+ * name. */
 #include "harness/check.h"
 #include "core/base/err.h"
 #include "core/base/path.h"

@@ -1,5 +1,5 @@
-/* Stories about locks on byte ranges: their audit lines, queue, fences, freezes and limits. range_test.c checks which
- * bytes each lock covers. */
+/* Tests locks on byte ranges: their audit lines, their queue, and how breaks, freezes and limits affect them. range_test.c
+ * checks which bytes each lock covers. */
 #include "harness/lock_deed.h"
 
 #define EOF_ INT64_MAX

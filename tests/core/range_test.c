@@ -1,5 +1,6 @@
-/* Random locks on byte ranges must agree with a model that keeps a mode for each lock owner and byte. Meanwhile the engine
- * is replayed, saved and loaded, its log fails, its memory runs out, and requests are withdrawn. */
+/* Tests random locks on byte ranges against a model that stores the lock mode of each byte for each lock owner. In between,
+ * the test replays the audit log, saves and loads the engine, withdraws requests, and makes log writes and allocations
+ * fail. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,4 +1,4 @@
-/* Stories about the reason that a holder can attach to its hold. */
+/* Tests the reason, a short text, that a holder can attach to its hold. */
 #include <string.h>
 
 #include "core/rules/reason.h"

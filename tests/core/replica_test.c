@@ -1,5 +1,5 @@
-/* Many hosts: the same events in the same order give the same log, answers and state, however the hosts differ. Requests
- * come from three hosts, which use the same process numbers.
+/* Tests that the engines of different hosts give the same audit log, answers and state when they get the same events in the
+ * same order. The requests come from three hosts, which use the same pids.
  *
  *	replica_test FIRST LAST: runs the random event sequences of these seeds, instead of the usual few. */
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* Stories about `retry`: a request passes a cooldown whose last run has failed. */
+/* Tests the option `retry`, which lets a job run again during its cooldown if its last run has failed. */
 #include "core/rules/cooldown.h"
 #include "harness/story.h"
 

@@ -1,4 +1,4 @@
-/* Stories about the rights that a declaration gives. */
+/* Tests the access rights to a lock that its file in declared/ gives to users. */
 #include "harness/declared_deed.h"
 #include "harness/deed.h"
 

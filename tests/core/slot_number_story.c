@@ -1,4 +1,4 @@
-/* Stories about the numbers that holders of slots get. */
+/* Tests which slot numbers the holders of a pool get. */
 #include <string.h>
 
 #include "core/rules/slot.h"

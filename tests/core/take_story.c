@@ -1,4 +1,4 @@
-/* Stories about claims that take several slots of a pool. */
+/* Tests requests that take several slots of a pool at once. */
 #include <stdio.h>
 #include <string.h>
 

@@ -1,5 +1,5 @@
-/* Stories about the team of a declaration, which is its file's Unix group: which names the team's freeze covers, and what
- * the status shows to its members. */
+/* Tests teams. The team of a lock is the Unix group of its file in declared/. The tests cover which locks a team's freeze
+ * affects, and what the status shows to team members. */
 #include <string.h>
 
 #include "core/view/reader.h"

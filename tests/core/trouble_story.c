@@ -1,5 +1,5 @@
-/* Stories in which a job stays in trouble although its watch gets a new time, it is declared or imported, or the clock is
- * wrong. */
+/* Tests that a job in trouble stays in trouble when its `overdue` time changes, when it gets a file in declared/, when it
+ * is imported, or when the clock is wrong. */
 #include <string.h>
 
 #include "core/state/job.h"

@@ -1,5 +1,5 @@
-/* Stories about a hold that has outlived its mount, and that no process has any more. It stays until its job's outcome has
- * had time to arrive, and no request fails because of that delay. */
+/* Tests holds that are left from an earlier mount and that no process has open any more. Such a hold stays for a moment, in
+ * case its job still reports an exit code. No request may fail because of that delay. */
 #include "core/base/outcome.h"
 #include "harness/story.h"
 

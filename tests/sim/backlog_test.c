@@ -1,4 +1,5 @@
-/* The lines that wait in memory for a host's disk: their limit, their gaps, and the memory that they give back. */
+/* Tests the backlog, the audit lines that wait in memory until a host has written them to disk. It covers the size limit,
+ * gaps between lines, and the release of memory. */
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>

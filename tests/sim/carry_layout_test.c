@@ -1,7 +1,8 @@
-/* This program takes over the shared memory of the releases 8bc865d and 9477774, as an upgrade in place must.
+/* Tests that today's code can read the carry (shared memory) of the releases 8bc865d and 9477774, as an upgrade in place
+ * requires.
  *
- * The test writes a memfd by their layout, maps it with today's code, and reads each member back.
- * Never change a number here. If the test fails, add a conversion to fs/carry/, or keep the layout. */
+ * The test fills a memfd in the layout of those releases, maps it with today's code, and reads each field back. Never
+ * change a number here. If the test fails, add a conversion to fs/carry/, or keep the old layout. */
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>

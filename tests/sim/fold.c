@@ -1,4 +1,4 @@
-/* See fold.h: applies each kind of audit line to the model of the job records. */
+/* Applies each kind of audit line to the reference model of the job records. See fold.h. */
 #include "fold.h"
 
 #include <assert.h>

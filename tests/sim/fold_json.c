@@ -1,4 +1,5 @@
-/* See fold.h: reads lines, checkpoints and jobs.json. No text in a simulation has an escape or a brace. */
+/* Parses audit lines, checkpoints and jobs.json for the reference model in fold.h. The parser relies on the fact that no
+ * JSON string in a simulation contains an escape or a brace. */
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>

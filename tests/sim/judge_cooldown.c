@@ -1,4 +1,4 @@
-/* See judge.h: checks cooldowns. The judge stores each cooldown with the grant that began it. */
+/* Checks cooldowns. This file stores each cooldown with the grant that began it. See judge.h. */
 #include <string.h>
 
 #include "entry.h"

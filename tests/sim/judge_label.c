@@ -1,4 +1,5 @@
-/* See judge.h: checks which freezes block a request, which ones it passes with `ignore`, and the reasons of holds. */
+/* Checks which freezes block a request, and which ones it bypasses with the option `ignore`. Also checks the reasons that
+ * holders give for their holds. See judge.h. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,4 +1,5 @@
-/* See judge.h: checks the calls that take, reenter, renew, remove and read a lease. */
+/* Checks the system calls that take, renew, remove and read a lease, and those with which its holder takes it again. See
+ * judge.h. */
 #include <stdlib.h>
 #include <string.h>
 

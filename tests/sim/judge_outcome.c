@@ -1,4 +1,4 @@
-/* See judge.h: checks the outcomes of jobs, which are their exit codes and signals. */
+/* Checks the exit codes and signals that jobs report. See judge.h. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,5 @@
-/* See judge.h: checks the queues. Decides which waiter may be granted or superseded and which must wait, and checks slot
- * numbers. */
+/* Checks the queues of locks: which waiter may be granted, which may be replaced by a newer request, and which must keep
+ * waiting. Also checks slot numbers. See judge.h. */
 #include <stdio.h>
 #include <string.h>
 

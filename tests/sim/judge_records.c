@@ -1,5 +1,5 @@
-/* See records.h: checks that the job records match the model that fold.h computes from the valid audit lines, and that
- * those lines match what the processes asked for. */
+/* Checks the job records. The audit lines must match what the processes asked for. The server's job records must match
+ * those that the reference model, fold.h, computes from the valid audit lines. See records.h. */
 #include <errno.h>
 #include <stdlib.h>
 

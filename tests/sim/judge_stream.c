@@ -1,4 +1,4 @@
-/* See judge.h: checks the lines that a reader of `audit` gets. */
+/* Checks the lines that a process gets when it reads the mount's file `audit`. See judge.h. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,5 +1,5 @@
-/* See judge.h: checks run/ and files/. The judge learns the files' names from the log, and their contents from the
- * answers. */
+/* Checks the files in run/ and files/. It learns their names from the audit log, and their contents from the server's
+ * replies. See judge.h. */
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/fuse.h>

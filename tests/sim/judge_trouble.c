@@ -1,5 +1,5 @@
-/* See trouble.h: checks that the audit lines match what the processes have reported, and that a watched job's failure is
- * synced soon. */
+/* Checks that the audit lines match what the processes have reported about their jobs, and that a watched job's failure is
+ * synced to disk within a second. See trouble.h. */
 #include <errno.h>
 #include <stdlib.h>
 

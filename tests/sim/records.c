@@ -1,4 +1,4 @@
-/* See records.h: the random actions of simulated processes on job records. */
+/* Implements the random actions of simulated processes on job records. See records.h. */
 #include "records.h"
 
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-/* The records of jobs in a simulation: what processes do with them, and their judge. */
+/* Declares the random actions of simulated processes on job records, and the checks of those records. */
 #ifndef TESTS_SIM_RECORDS_H
 #define TESTS_SIM_RECORDS_H
 
@@ -8,38 +8,41 @@
 
 /* records.c */
 
-/* Returns true if this seed's processes set watches, report outcomes, forget jobs and read jobs.json. */
+/* Returns true if this seed tests job records. Its processes then watch jobs, report exit codes, delete job records and
+ * read jobs.json. */
 bool records_are_used(void);
 
-/* Returns extra mount options for this seed, each after a comma: a small max_jobs, or "". Always "" unless
+/* Returns text to append to this seed's mount options: a small limit such as ",max_jobs=1/2", or "". It is always "" unless
  * records_are_used(). */
 const char *records_options(void);
 
-/* Returns true if the next step should make the disk fail, or repair it. Always false unless records_are_used(). */
+/* Decides at random whether the simulation should now break a working disk or repair a failing one. Returns true if so.
+ * Always returns false unless records_are_used(). */
 bool records_want_disk(void);
 
-/* Returns `spec`. If records_are_used(), sometimes returns a copy in `text` instead, with a watch (`overdue=`) added. */
+/* Randomly adds the option `overdue=` to a lock's `spec`, but only if records_are_used(). Returns the new spec, which is
+ * stored in `text`, or else `spec` itself. */
 const char *spec_with_watch(const char *spec, char text[TEXT]);
 
-/* If records_are_used(), sometimes has `thread` forget a job, open jobs.json or end a job. Returns false if it did
- * nothing. */
+/* If records_are_used(), sometimes has `thread` delete a job record, open jobs.json, or finish a job by reporting its exit
+ * code or closing its lock. Returns false if it did nothing. */
 bool records_act(struct process *process, struct thread *thread);
 
-/* If records_are_used(), starts a process that reads jobs.json, once in the life of each server. Returns false if it
- * started none. */
+/* If records_are_used(), starts a process that reads jobs.json, at most once after each server start. Returns false if it
+ * started no process. */
 bool records_audit(void);
 
-/* Takes the next step after a call of `thread` has ended. If its process has jobs.json open, reads that file, or closes
- * it after the read. */
+/* Called when a system call of `thread` has returned. If `process` has jobs.json open, has the thread read that file, or
+ * close it if it has been read. */
 void records_continue(struct process *process, struct thread *thread);
 
-/* Returns true if each write or each sync fails. */
+/* Returns true while the simulated disk fails all writes or all syncs. */
 static inline bool disk_is_failing(void)
 {
 	return world->faults.full || world->faults.sync_bad;
 }
 
-/* Returns true for an open jobs.json. */
+/* Returns true if the open file `file` is jobs.json. */
 static inline bool file_has_jobs(const struct file *file)
 {
 	return file->place == AT_ROOT && strcmp(file->text, "jobs.json") == 0;
@@ -47,20 +50,22 @@ static inline bool file_has_jobs(const struct file *file)
 
 /* judge_records.c */
 
-/* Checks the audit line with the number `seq`, and applies it to the model of the job records (fold.h). */
+/* Checks the audit line with the number `seq`, and applies it to the reference model of the job records (fold.h). */
 void records_line(struct json line, uint64_t seq);
 
-/* Forgets the lines after `seq`. */
+/* Rolls the reference model of the job records back to the audit line with the number `seq`, dropping all later lines. */
 void records_roll_back(uint64_t seq);
 
 /* Notes the state of the job records when `thread` begins a call, so that the answer can be checked later. */
 void records_asked(const struct process *process, struct thread *thread);
 
-/* Checks the answer `err` to a call of `thread` against the job records. `data` is what a read has returned. */
+/* Checks that the result `err` of a system call of `thread` agrees with the job records. If the call was a read, `data` is
+ * the text that it returned. */
 void records_answered(const struct process *process, const struct thread *thread,
 	const struct request *request, int err, struct json data);
 
-/* Checks that the log has the watch that a waiting request asked for. Called when the server is idle. */
+/* If the waiting `request` has the option `overdue`, checks that the audit log shows its job as watched. Called when the
+ * server is idle. */
 void records_rest(const struct request *request);
 
 #endif

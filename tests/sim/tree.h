@@ -1,5 +1,5 @@
-/* The calls of processes in run/ and files/, as requests of the kernel. The kernel locks a folder while a name in it is
- * looked up, created or removed, and a file while it is written. */
+/* Simulates the system calls that processes make in run/ and files/, and the FUSE requests that result. Like the real
+ * kernel, it locks a folder during a lookup, creation or removal, and a file during a write. */
 #ifndef TESTS_SIM_TREE_H
 #define TESTS_SIM_TREE_H
 

@@ -1,4 +1,5 @@
-/* See trouble.h: the random actions with which simulated processes report early outcomes and acknowledge jobs. */
+/* Implements the random actions with which simulated processes report an exit code before the release, and acknowledge a
+ * job's trouble. See trouble.h. */
 #include "trouble.h"
 
 #include <fcntl.h>

@@ -1,4 +1,5 @@
-/* The server's system calls that only look at its state directory. See vcalls.h. */
+/* Simulates the system calls with which the server inspects its state directory, such as stat(2) and readdir(3). See
+ * vcalls.h. */
 #include "vcalls.h"
 
 #include <errno.h>

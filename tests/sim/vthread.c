@@ -1,4 +1,5 @@
-/* The server's threads, which sync and close files while it goes on. See fs/log/local/syncer.h and fs/system/thread.h. */
+/* Simulates the server's background threads, which sync and close files. See fs/log/local/syncer.h and
+ * fs/system/thread.h. */
 #include <errno.h>
 #include <pthread.h>
 #include <stddef.h>

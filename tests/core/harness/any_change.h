@@ -1,4 +1,4 @@
-/* Random changes to the files of run/ and files/, most of which are possible. */
+/* Generates random changes to the files in run/ and files/ for tests of the engine. Most of the changes are valid. */
 #ifndef TESTS_CORE_ANY_CHANGE_H
 #define TESTS_CORE_ANY_CHANGE_H
 

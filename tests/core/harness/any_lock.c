@@ -1,4 +1,5 @@
-/* See any_lock.h. A few processes share a few open files, so that all kinds of locks meet. */
+/* Generates random flock(2) and fcntl(2) operations. A few processes share a few open files, so that all kinds of lock
+ * conflict with each other. See any_lock.h. */
 #include "any_lock.h"
 
 #include "lock_deed.h"

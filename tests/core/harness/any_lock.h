@@ -1,4 +1,4 @@
-/* Random locks on files. */
+/* Generates random flock(2) and fcntl(2) operations for tests of the engine. */
 #ifndef TESTS_CORE_ANY_LOCK_H
 #define TESTS_CORE_ANY_LOCK_H
 

@@ -1,22 +1,24 @@
-/* Helpers with which engine tests change the files in declared/. Each change returns the engine's answer. */
+/* Lets tests of the engine change the files in declared/. Each change returns the engine's answer. */
 #ifndef TESTS_CORE_DECLARED_DEED_H
 #define TESTS_CORE_DECLARED_DEED_H
 
 #include "core/state/declared.h"
 #include "story.h"
 
-#define TEAM 2000 /* Unix group of each new declaration; its members are `maria` and `m1` */
+/* The Unix group of each new file in declared/. Its members are the users `maria` and `m1`. */
+#define TEAM 2000
 
-/* Makes `world` prepare each event as a host would, and returns `world`. Each event then says whether its user is in the
- * Unix group TEAM, and each claim is marked as `barred`, so the engine alone decides who may take a name. Without this
- * call, a world acts like a host that has not seen the declarations yet. It works for only one world at a time. */
+/* Makes the engine of `world` check the access rights in declared/, and returns `world`. For that, each event says whether
+ * its user is in the Unix group TEAM, and each claim is flagged `barred`. Without this call, a world acts like a host that
+ * has not read declared/ yet. Only one world at a time can use this function. */
 struct world *world_wary(struct world *world);
 
-/* Has the user `who` ask for a file change of any kind. Returns the engine's answer. */
+/* Has the user `who` create, rename, remove or otherwise change a file, as `kind` and `change` say. Returns the engine's
+ * answer. */
 enum err changes_as(
 	struct world *world, const char *who, enum record_kind kind, struct change change);
 
-/* Returns the place of a name in declared/. */
+/* Returns the struct location for the path declared/`file`. */
 struct location in_declared(const char *file);
 
 /* Creates `file` in declared/ as root, with `mode` and the Unix group TEAM. Returns the engine's answer. */
@@ -31,7 +33,7 @@ enum err undeclares(struct world *world, const char *file);
 /* As root, makes the user `whom` the owner of `file` in declared/, and sets its mode. Returns the engine's answer. */
 enum err gives(struct world *world, const char *file, const char *whom, uint32_t mode);
 
-/* Returns the name of the file that governs a name, or "". */
+/* Returns the name of the file in declared/ that applies to the lock `name`, or "" if none applies. */
 const char *governor_of(const struct world *world, const char *name);
 
 #endif

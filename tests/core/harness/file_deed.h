@@ -1,4 +1,4 @@
-/* Operations on the files in run/ and files/, on a host without a disk. */
+/* Lets tests of the engine operate on the files in run/ and files/, through a fake host that has no disk. */
 #ifndef TESTS_CORE_FILE_DEED_H
 #define TESTS_CORE_FILE_DEED_H
 

@@ -1,4 +1,4 @@
-/* See model.h: what is remembered of jobs. */
+/* Keeps the job records of the naive model that predicts the engine's answers. See model.h. */
 #include <string.h>
 
 #include "deed.h"
