@@ -1,5 +1,4 @@
-/* Implements the few functions of state.h and engine.h that the code in state/ and rules/ needs. That code may not call
- * engine.c. */
+/* The functions of state.h and engine.h that the state and the rules call themselves. */
 #include "state.h"
 
 #include <stdlib.h>

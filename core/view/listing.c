@@ -1,4 +1,4 @@
-/* Lists the names in a folder of the mount, and finds the owners and times that `ls -l` shows for them. See view.h. */
+/* See view.h. The names in a folder, and the owners and times that `ls -l` shows for them. */
 #include "view.h"
 
 #include <string.h>

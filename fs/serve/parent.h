@@ -1,15 +1,14 @@
-/* Lets the server start a new supervisor when its supervisor has died. */
+/* The server's side of its supervisor: it starts another when that one dies. */
 #ifndef FS_PARENT_H
 #define FS_PARENT_H
 
 struct daemon;
 
-/* Handles the death of the supervisor, without which nothing would restart this server. Stores in daemon::supervisor_ns
- * when to start a new supervisor: at once, or with exponential backoff if the last replacement lived for ten seconds or
- * less. */
+/* The supervisor has died: there has to be another, or nobody would be there when we die. Says when, in
+ * daemon::supervisor_ns: at once, but for one that does not live long. */
 void supervisor_lost(struct daemon *daemon);
 
-/* Starts a new supervisor in place of the dead one. If that fails, schedules another attempt. */
+/* Starts another. */
 void supervisor_replace(struct daemon *daemon);
 
 #endif
