@@ -73,7 +73,8 @@ void node_record(const struct node *node, struct record *record)
 		.for_start_ns = node->patron.start_ns,
 		.atime_ns = node->atime_ns,
 		.mtime_ns = node->mtime_ns,
-		.ctime_ns = node->ctime_ns};
+		/* Without a ctime, the replay would ignore all three times. */
+		.ctime_ns = node->ctime_ns ? node->ctime_ns : 1};
 }
 
 /* Writes everything about a file, with its first name if it has one. */
