@@ -1,5 +1,6 @@
-/* Tests random event sequences that change the files in declared/. The engine's results must agree with a naive search,
- * with the engines of other hosts, and with a replay of the audit log. */
+/* Tests the files in declared/ by changing them at random while locks are in use. The engine must pick the same file for
+ * each lock as a simple search does. Replica engines and a replay of the audit log must reach the same files and job
+ * records. */
 #include <stdlib.h>
 #include <string.h>
 

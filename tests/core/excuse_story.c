@@ -1,4 +1,4 @@
-/* Tests that an overdue job is not reported as in trouble while its lock is frozen, and that it gets extra time when the
+/* Tests when a freeze keeps an overdue job from counting as in trouble, and how much extra time the job gets when the
  * freeze ends. */
 #include "harness/declared_deed.h"
 #include "harness/job_deed.h"

@@ -1,5 +1,5 @@
-/* Tests fencing. When a lock on a file is broken, the former holder's writes to that file fail until it unlocks the file,
- * closes it or gets the lock again. */
+/* Tests fencing. When a lock on a file is broken, writes through the open file that had the lock fail. They work again
+ * once the former holder unlocks or gets the lock again. Closing the file also ends the fence. */
 #include "harness/lock_deed.h"
 
 static const struct opened alice = {.who = "alice", .file = NODE_FIRST, .handle = 1};

@@ -1,5 +1,5 @@
-/* Tests that a job in trouble stays in trouble when its `overdue` time changes, when it gets a file in declared/, when it
- * is imported, or when the clock is wrong. */
+/* Tests that a job in trouble stays in trouble when its `overdue` time changes, when it gets a file in declared/, or when
+ * it is imported. Also tests jobs whose last success lies in the future because the clock was set back. */
 #include <string.h>
 
 #include "core/state/job.h"

@@ -6,7 +6,7 @@
 
 struct engine;
 
-/* Fails the run if two holds on this file (as locker::file) conflict. */
+/* Fails the fuzzer's run if two holds on `file` conflict. `file` is the number that locker::file has for it. */
 void holders_check(const struct engine *engine, uint64_t file);
 
 #endif

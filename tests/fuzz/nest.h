@@ -8,11 +8,12 @@
 #define NEST_OPEN "\xfe("
 #define NEST_CLOSE "\xfe)"
 
-/* Appends the input, with each pair of brackets replaced by a varint of the length between them. */
+/* Appends a fuzzer's input to `out`. Each field between NEST_OPEN and NEST_CLOSE loses these brackets, and is preceded by
+ * its length as a varint. */
 void nest_expand(const uint8_t *data, size_t size, struct text *out);
 
-/* Takes a length and so many bytes off `rest`, or all that is left. Returns a copy for the caller to free. It has no room to
- * spare, so the sanitizer sees a read past its end. */
+/* Removes one length-prefixed field from the start of `rest`, or all of `rest` if the length is invalid. Returns a copy
+ * of the field, which the caller frees. The copy has the exact size, so that the sanitizer detects a read past its end. */
 struct pb nest_take(struct pb *rest);
 
 #endif

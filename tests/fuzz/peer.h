@@ -5,25 +5,27 @@
 
 #include "fs/net/member.h"
 
-/* Forgets all earlier connections. `cut` is the most bytes that the client gets at a time; 0: all. */
+/* Resets the fake etcd member. From now on, the client receives at most `cut` bytes in each read; 0 means no limit. */
 void peer_reset(size_t cut);
 
-/* Returns true if the client has not got all bytes yet. */
+/* Returns true if the fake etcd member has sent bytes that the client has not read yet. */
 bool peer_has_more(void);
 
-/* Returns true if nothing was sent on this stream yet. */
+/* Returns true if the fake etcd member has sent nothing on this HTTP/2 stream yet. Always returns false after peer_raw()
+ * on this connection. */
 bool peer_is_fresh(int32_t stream);
 
-/* Sends bytes of a stream's body, after the headers if those are due. */
+/* Sends `bytes` to the client as body data of an HTTP/2 stream. On a new stream, sends the response headers first. */
 void peer_data(int32_t stream, struct pb bytes);
 
-/* Ends a stream with success, or with an error in these words. */
+/* Ends an HTTP/2 stream with a gRPC error whose message is `error`, or with success if `error` is NULL. */
 void peer_end(int32_t stream, const struct pb *error);
 
-/* Sends bytes as they are. Nothing on this connection is cut afterwards, since they may end inside a frame. */
+/* Sends `bytes` to the client without HTTP/2 framing. They may end inside a frame, so this connection then stops
+ * splitting data into the small pieces that peer_reset() asked for. */
 void peer_raw(struct pb bytes);
 
-/* Closes the connection. */
+/* Has the fake etcd member close the connection, so that the client's next read fails. */
 void peer_hang_up(void);
 
 #endif

@@ -56,7 +56,8 @@ void records_line(struct json line, uint64_t seq);
 /* Rolls the reference model of the job records back to the audit line with the number `seq`, dropping all later lines. */
 void records_roll_back(uint64_t seq);
 
-/* Notes the state of the job records when `thread` begins a call, so that the answer can be checked later. */
+/* Called when `thread` begins a system call. Saves in thread::job which answers the job records allow at this moment, for
+ * example whether the job has a record. records_answered() later checks the answer against these notes. */
 void records_asked(const struct process *process, struct thread *thread);
 
 /* Checks that the result `err` of a system call of `thread` agrees with the job records. If the call was a read, `data` is

@@ -5,15 +5,18 @@
 
 #include "world.h"
 
-/* Returns true if this run has many such calls. */
+/* Returns true if this seed's processes make many system calls in run/ and files/. */
 bool tree_is_busy(void);
 
-/* Let a thread make a call there, by name or with this open file. They do nothing if the kernel would make the thread
- * wait for a lock. */
+/* Has `thread` begin a random system call in run/ or files/. Does nothing if the call would block on the kernel's lock of
+ * the folder or file. */
 void tree_act(struct process *process, struct thread *thread);
+
+/* Has `thread` begin to read, write or sync the open file `fd`, chosen at random. Does nothing if the call would block on
+ * the kernel's lock of the file. */
 void tree_use(struct process *process, struct thread *thread, int fd);
 
-/* Handles the answer to the request that the thread waits for. */
+/* Handles the server's reply to the FUSE request that `thread` has sent for a system call in run/ or files/. */
 void tree_answered(
 	struct process *process, struct thread *thread, int err, const char *data, size_t len);
 

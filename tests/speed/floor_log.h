@@ -5,14 +5,14 @@
 /* The most lines that may be added between two calls of log_append(). */
 enum { LOG_LINES = 32 };
 
-/* The two kinds of line. */
+/* The audit lines that the benchmark can write: the grant of a lock, and its release. */
 enum log_line { LOG_ACQUIRE, LOG_RELEASE };
 
 /* Creates the log's file. Exits if that fails. */
 void log_open(const char *path);
 
-/* Hashes a line and keeps it for the next append. */
+/* Builds and hashes an audit line of this kind, and buffers it until the next log_append(). */
 void log_add(enum log_line kind);
 
-/* Appends the lines that were added, with one write and no sync. Exits if that fails. */
+/* Writes the lines that log_add() has buffered to the log's file, with one write(2) and no sync. Exits if that fails. */
 void log_append(void);

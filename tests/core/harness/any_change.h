@@ -6,11 +6,11 @@
 
 struct world;
 
-/* Fills in a random change for this engine. Returns its kind: RECORD_WRITE is for an EVENT_WRITE, the others are for an
- * EVENT_CHANGE. */
+/* Fills `change` with a random change to the files of `engine`, and returns the kind of change. The caller sends
+ * RECORD_WRITE to the engine as an EVENT_WRITE, and any other kind as an EVENT_CHANGE. */
 enum record_kind any_change(const struct engine *engine, uint64_t *seed, struct change *change);
 
-/* Lets a user in a story request a random change. */
+/* Has the user `who` ask the engine for a random change to the files in run/ or files/. */
 void changes_any(struct world *world, const char *who, uint64_t seed);
 
 #endif

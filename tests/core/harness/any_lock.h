@@ -4,10 +4,12 @@
 
 #include "story.h"
 
-/* No range begins after these bytes, and the last of them goes with all the rest. */
+/* Random byte-range locks begin within the first ANY_BYTES bytes of a file. A range that includes the last of these bytes
+ * extends to the largest offset. */
 #define ANY_BYTES 6
 
-/* Locks, unlocks, closes, interrupts, breaks, freezes or renames, as `seed` decides. Makes at most one step. */
+/* Does one random operation on a file or its lock: lock, unlock, close, interrupt, break, freeze, or a change of its
+ * path. Sends at most one event to the engine. */
 void locks_any(struct world *w, uint64_t seed);
 
 #endif

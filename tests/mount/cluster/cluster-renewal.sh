@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks that lokt doctor and the metrics forget the alarm and the certificates of a removed etcd member, and notice
+# Checks that lokt doctor and the metrics forget the alarm and the certificates of an etcd member that is down, and notice
 # renewed certificates.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A user has mounted /mnt/lokt directly with loktfs. Checks that lokt mount uses that mount point and starts no second
-# mount, even after the first one has ended.
+# A user has mounted /mnt/lokt directly with loktfs. Checks that lokt mount starts no second mount beside it, and mounts
+# there again after it has gone. Only after lokt unmount does the usual mount point apply again.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/home-lib.sh" || exit 1
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Checks that only --overdue-after accepts times in months and years. "1M" still means one minute, and causes a warning
-# when it sets or changes a job's watch.
+# Checks that the overdue time of a job can be in months or years, and that other durations cannot. "1M" still means one
+# minute, and causes a warning when it sets or changes a job's watch.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 export LOKT_MOUNT=$M
 

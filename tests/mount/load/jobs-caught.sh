@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Checks that the fault test of whole jobs (tests/histories/jobs) fails on daemons with planted bugs and on old releases.
+# Checks that the fault test of whole jobs (tests/histories/jobs) fails on a wrong table in lokt-guard(7), on planted bugs,
+# and on old releases.
 #
 #	jobs-caught.sh [planted|releases]
 . "${BASH_SOURCE[0]%/*}/../../harness/lib.sh" || exit 1

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Checks that an upgrade is refused if a job could lose its lock while the new server slowly loads the cluster's state.
-# That risk exists for every session in a cluster that still works as 0.1.0 did, and in any cluster for a job with a short
-# --grace.
+# Every hold has that risk while the cluster uses the rules of 0.1.0. A job with a short --grace has it under any rules.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 LOKT_RELEASE=8bc865d

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The server reads a close and a waiter's request together, and crashes while it handles them. No waiter may be lost, and
-# a waiter that was killed must not get a lease.
+# The server reads a close and a waiter's request together, and crashes while or after it handles them. No waiter may be
+# lost, and a waiter that was killed must not get a lease.
 # shellcheck disable=SC2154 # hold, queue and take set the variables
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
