@@ -320,6 +320,7 @@ int __wrap_fsync(int fd)
 	point("before a sync");
 	if (world->faults.sync_bad) {
 		say("the sync fails");
+		world->work_failed |= world->in_thread;
 		log_fails();
 		return oops(EIO);
 	}

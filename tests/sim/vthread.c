@@ -8,6 +8,7 @@
 #include "fs/system/inspect.h"
 #include "story.h"
 #include "vcalls.h"
+#include "vdisk.h"
 #include "trouble.h"
 
 #define WORK_NS (100 * MS)
@@ -29,27 +30,36 @@ int __wrap_pthread_create(
 	world->work = work;
 	world->work_context = context;
 	world->work_ns = world->mono_ns;
+	world->work_failed = false;
 	return 0;
 }
 
-int __wrap_pthread_join(pthread_t thread, void **result)
+static void work_do(void)
 {
 	void *(*work)(void *) = world->work;
 
-	(void)thread, (void)result;
 	if (!work)
-		return 0;
+		return;
 	world->work = NULL;
 	world->in_thread = true;
 	work(world->work_context);
 	world->in_thread = false;
+}
+
+/* The server learns only here that the thread's sync has failed. It may have written more lines since. */
+int __wrap_pthread_join(pthread_t thread, void **result)
+{
+	(void)thread, (void)result;
+	work_do();
+	if (world->work_failed)
+		log_fails();
 	return 0;
 }
 
 void thread_progress(void)
 {
 	if (trouble_is_used() && world->mono_ns >= world->work_ns + WORK_NS)
-		__wrap_pthread_join(0, NULL);
+		work_do();
 }
 
 /* The disk takes its time: once in eight calls it is done. */
