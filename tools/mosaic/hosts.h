@@ -9,31 +9,34 @@
 #include "client/mount.h"
 
 #define HOSTS_MAX 9
-#define HOST_WORD 80 /* bytes for a name, a state or the id of a cluster */
+/* The size of a buffer for a host's name, a host's state or a cluster's id. */
+#define HOST_WORD 80
 
 struct host {
 	struct mount mount;
-	char name[HOST_WORD]; /* unique, and needs no escapes in JSON; "" outside a cluster */
+	/* The host's name, made unique and free of characters that JSON escapes; "" outside a cluster. */
+	char name[HOST_WORD];
 };
 
 struct hosts {
-	struct host all[HOSTS_MAX]; /* outside a cluster, only the first is used */
-	size_t count;               /* 0 outside a cluster */
-	char cluster[HOST_WORD];    /* its id */
+	/* The mounts that the workers use. Outside a cluster, only the first is used. */
+	struct host all[HOSTS_MAX];
+	size_t count;            /* the number of mounts in `all`, but 0 outside a cluster */
+	char cluster[HOST_WORD]; /* the cluster's id; "" outside a cluster */
 };
 
-/* Reads the cluster and the names of the first `count` mounts. Returns false after a message if there are several and they
- * are not different hosts of one cluster. */
+/* Reads the cluster's id and the host names from the first `count` mounts in `hosts`. Returns false after a message if a
+ * mount is given twice, or if there are several that do not belong to one cluster. */
 bool hosts_identify(struct hosts *hosts, size_t count);
 
-/* Returns the host of the worker with this index. */
+/* Returns the host that is assigned to worker number `worker`. The assignment is round-robin. */
 const struct host *hosts_deal(const struct hosts *hosts, size_t worker);
 
-/* Returns true if the host grants locks now. `state` gets its cluster.state, or "away" if its mount is dead, missing or no
- * longer of this cluster. */
+/* Returns true if `host` grants locks now. Sets `state` to cluster.state from the host's status.json, or to "away" if its
+ * mount is dead, missing or no longer in this cluster. */
 bool host_serves(const struct hosts *hosts, const struct host *host, char state[HOST_WORD]);
 
-/* Replaces the characters that JSON would have to escape, and those that are not visible ASCII. */
+/* Replaces each quote, backslash and byte that is not visible ASCII in `name` with '_', so that JSON needs no escapes. */
 void host_name_clean(char *name);
 
 #endif

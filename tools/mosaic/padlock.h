@@ -6,7 +6,8 @@
 
 #include <stdint.h>
 
-/* Computes the colour of the tile at `place`, y * gx + x. The bits of `random` choose the gradient. No tile is black. */
+/* Sets `rgb` to the colour of one tile in a picture of `gx` by `gy` tiles. `place` is y * gx + x, and `random` selects
+ * the background gradient. No tile is black. */
 void padlock_colour(uint8_t rgb[3], int gx, int gy, int place, uint64_t random);
 
 #endif

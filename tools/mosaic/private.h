@@ -12,25 +12,27 @@ struct mount;
 struct private
 {
 	const char *dir;           /* the mosaic's directory; not owned */
-	const struct mount *mount; /* the mount in it; not owned */
-	pid_t pid;                 /* of loktfs, a child process; 0: it has ended */
+	const struct mount *mount; /* the temporary mount in `dir`; not owned */
+	pid_t pid;                 /* the pid of the temporary loktfs; 0 after it has ended */
 };
 
-/* Starts loktfs and waits until it is ready. Uses the program next to this one, else one from PATH or the sbin
- * directories. The mount is at <dir>/mount, the state in <dir>/mount.state, the messages in <dir>/mount.log. Whatever an
- * earlier run left there is removed, so no other process may use the directory. Sets `mount`. Returns 0, or -1 after a
- * message, with nothing left behind. */
+/* Starts a temporary loktfs, waits until it is ready, and fills in `mount`. Returns 0, or cleans up and returns -1 after
+ * a message.
+ *
+ * loktfs is looked for next to this program, then in PATH and the sbin directories. It uses mount, mount.state and
+ * mount.log in `dir`. Leftovers of an earlier run are removed, so no other process may use `dir`. */
 int private_start(struct private *private, const char *dir, struct mount *mount);
 
-/* Notes that a child process has ended. The caller has already waited for it. */
+/* Reports that the caller has reaped the child `pid`. If that was the temporary loktfs, marks it as ended. */
 void private_ended(struct private *private, pid_t pid);
 
-/* Kills the server of loktfs and damages the end of the log before the next one starts. Meanwhile, all requests to the
- * mount wait. Returns 0 with a description in `words`, or an errno. */
+/* Injects a fault into the temporary loktfs: kills its server, and corrupts the end of the audit log before the next
+ * server starts. Requests to the mount wait meanwhile. Returns 0 and describes the damage in `words`, or returns an
+ * errno. */
 int private_damage(const struct private *private, char *words, size_t room);
 
-/* Ends loktfs, and removes the mount point and the state. Keeps the messages if there are any. Call it when no process
- * uses the mount any more. */
+/* Stops the temporary loktfs, and removes its mount point and state directory. Keeps mount.log unless it is empty. Call
+ * it when no process uses the mount any more. */
 void private_stop(struct private *private);
 
 #endif

@@ -8,7 +8,7 @@
 struct mosaic;
 
 /* Reads the mount's job records (jobs.json) before the demo starts. The caller deletes the result. Returns NULL if the
- * demo uses no mount, or if the records are unavailable. */
+ * demo runs without locks, or if the records are unavailable. */
 cJSON *mosaic_records_read(const struct mosaic *mosaic);
 
 /* Removes the job records of the demo's locks. Call it after the workers have ended. `before` is the result of

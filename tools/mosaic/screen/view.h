@@ -13,30 +13,33 @@
 struct run;
 
 struct view {
-	struct run *run; /* NULL: there is no terminal to draw on */
+	struct run *run; /* the demo run that is shown; NULL if there is no terminal to draw on */
 	struct tiles tiles;
 	struct layout layout;
 	struct grid grid;
 	struct side side;
-	int64_t drawn_ms; /* when the last frame was drawn; 0: there is none to measure from */
+	/* When the last frame was drawn; 0 before the first frame and after Ctrl-Z. */
+	int64_t drawn_ms;
 	int rows, columns;
 	bool keys, sampled, paused, help;
 };
 
-/* Takes over the terminal on standard output, if it can show this. Call it after the workers were started, so that they
- * do not inherit it. */
+/* Starts ncurses on standard output, if that is a capable terminal. Call it after starting the workers, so that they do
+ * not inherit the ncurses state. */
 void view_open(struct view *view, struct run *run);
 
 /* Restores the terminal. */
 void view_close(struct view *view);
 
-/* Draws a frame, and counts it in the run. */
+/* Draws one frame on the terminal, and updates the demo's frame statistics. */
 void view_draw(struct view *view);
 
-/* Returns the next key that is a command for the run: f, u, k or q. Returns 0 if there is none. */
+/* Reads the user's key presses, and handles those that only change the display. Returns 'f' (freeze), 'u' (unfreeze), 'k'
+ * (kill the holder) or 'q' (quit) for the caller to handle, or 0 if no such key was pressed. */
 char view_key(struct view *view);
 
-/* Handles Ctrl-Z: restores the terminal and stops the process. The next frame takes the terminal again. */
+/* Handles Ctrl-Z: restores the terminal and stops the process. After the process continues, view_draw() redraws the
+ * screen. */
 void view_suspend(struct view *view);
 
 #endif

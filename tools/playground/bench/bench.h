@@ -4,7 +4,8 @@
 
 #include "playground/web/http.h"
 
-/* The routes below /_playground/benchmark/. It also feeds the benchmark's stream. */
+/* The HTTP routes below /_playground/benchmark/. The module also publishes the benchmark's status as Server-Sent
+ * Events. */
 extern const struct http_module bench_module;
 
 /* Runs `lokt demo playground bench` with the arguments after `bench`. Returns the exit code. */

@@ -4,8 +4,8 @@
 
 #include "result.h"
 
-/* Runs the plan of `result` until its end or a stop, and waits for the last replies.
- * It fills in the figures, and calls `progress` twice a second. */
+/* Runs the benchmark with the settings in `result->plan`, until its time is up or shared_stop() is called. Then waits for
+ * the outstanding replies. It stores the measurements in `result`, and calls `progress` twice a second. */
 void load_run(struct result *result, void (*progress)(const struct result *result));
 
 #endif

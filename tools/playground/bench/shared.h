@@ -7,26 +7,28 @@
 
 #include <cjson/cJSON.h>
 
-/* Maps the file, after board_open(). Returns false after a message. */
+/* Maps the file with the benchmark's status. Call board_open() first. Returns false after a message on failure. */
 bool shared_open(void);
 
-/* Makes this process the only generator until it ends. Returns the run's number, or 0 if there
- * is a generator already. */
+/* Reserves the benchmark for this process until it exits. Returns the number of the new run, or 0 if another process is
+ * running a benchmark. */
 unsigned shared_claim(void);
 
-/* Replaces the status, and deletes `status`. */
+/* Publishes `status` as the benchmark's current status, and deletes the JSON. */
 void shared_write(cJSON *status);
 
-/* Returns the status, which the caller deletes. A run whose generator has crashed is "failed". */
+/* Returns the benchmark's status as JSON, which the caller deletes. If the benchmark's process has crashed, the state is
+ * "failed". */
 cJSON *shared_read(void);
 
-/* Adds the run's `samples` from the index `from` on: [elapsed_secs, ops_per_sec, p99 in ms]. */
+/* Adds the array "samples" to `status`, with the benchmark's periodic measurements from number `from` on. Each is
+ * [elapsed seconds, operations per second, p99 latency in ms]. */
 void shared_add_samples(cJSON *status, unsigned from);
 
-/* Asks the generator to stop. A signal handler may call it. */
+/* Asks the running benchmark to stop. A signal handler may call it. */
 void shared_stop(void);
 
-/* Returns true after shared_stop(). */
+/* Returns true if any process has called shared_stop() during this benchmark run. */
 bool shared_stopping(void);
 
 #endif

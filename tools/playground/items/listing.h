@@ -5,13 +5,13 @@
 
 #include "playground/web/http.h"
 
-/* The route of listing_positions(). */
+/* The URL path that listing_positions() serves. */
 #define POSITIONS_PATH "/_playground/items/positions"
 
-/* Replies with a page of the items that match the query. */
+/* Replies with one page of the items that match the search parameters in the request's URL. */
 void listing_page(struct http_request *request);
 
-/* Replies with an array of one number: how many changes this node has read. */
+/* Replies with the number of item changes that this node has applied, as a JSON array of one element. */
 void listing_positions(struct http_request *request);
 
 #endif

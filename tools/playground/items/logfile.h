@@ -1,6 +1,6 @@
 /* Reads and writes the database log, which has every change to the playground's database. The log is a chain of files on
- * the mount, starting with `log.jsonl`. A file ends with a seal, a line that names the next file. Functions that return
- * an int return 0 or an errno. */
+ * the mount, starting with `log.jsonl`. Each file but the last ends with a seal, a line that names the next file.
+ * Functions that return an int return 0 or an errno. */
 #ifndef ITEMS_LOGFILE_H
 #define ITEMS_LOGFILE_H
 

@@ -6,12 +6,13 @@
 
 #include "playground/web/web.h"
 
-/* Gets `path` from all other nodes at once. Stores the JSON of each by its id, for the caller to
- * delete. It stores NULL for this node, and for a node that does not answer in time. */
+/* Sends a GET request for `path` to all other nodes in parallel. Stores each node's JSON reply in `answers`, for the
+ * caller to delete. The entry is NULL for this node, and for a node that does not answer in time. */
 void peers_get(const struct web_options *options, const char *path, long timeout_ms,
 	cJSON *answers[WEB_NODES]);
 
-/* Returns how many changes all other nodes have applied, or -1 if one does not answer. Waits a moment for `wanted`. */
+/* Returns how many item changes the slowest of the other nodes has applied, or -1 if a node does not answer. Retries
+ * briefly while that number is below `wanted`. */
 long long peers_position(const struct web_options *options, long long wanted);
 
 #endif

@@ -3,11 +3,11 @@
 #ifndef ITEMS_SCRATCH_H
 #define ITEMS_SCRATCH_H
 
-/* Makes cJSON allocate through this module. Call it before any thread starts. */
+/* Installs this module's allocator in cJSON. Call it before any thread starts. */
 void scratch_init(void);
 
-/* Between these two, all that cJSON allocates for this thread lasts only until scratch_end(). It is freed as usual, with
- * cJSON_Delete() or cJSON_free(). Only one thread at a time may call them. */
+/* Between scratch_begin() and scratch_end(), this thread's cJSON allocations come from a temporary buffer. Free them as
+ * usual, with cJSON_Delete() or cJSON_free(), before scratch_end(). Only one thread at a time may use the buffer. */
 void scratch_begin(void);
 void scratch_end(void);
 

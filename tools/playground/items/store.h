@@ -1,6 +1,6 @@
 /* Stores the items, which are the records of the playground's database. Changes go to a log on the mount, and a table in
- * memory is built from that log. Any thread may call the functions that return an int. Each of them first reads the log's
- * new lines, and returns 0 or the mount's errno. */
+ * memory is built from that log. Any thread may call the functions that return an int, which is 0 or the mount's errno.
+ * All of them but store_tidy() first read the log's new lines. */
 #ifndef ITEMS_STORE_H
 #define ITEMS_STORE_H
 

@@ -6,45 +6,53 @@
 #include "core/base/text.h"
 #include "index.h"
 
-/* The bytes that a table holds. They are part of the format, since they decide the result of a line. */
+/* The capacity of the playground's database, in bytes. It decides which logged changes fail with ITEM_FULL, so changing
+ * it changes the meaning of existing database logs. */
 #define TABLE_ROOM (8 << 20)
 
-/* The number of changes that a table remembers. */
+/* How many of the latest item changes are kept in `recent` of struct table. */
 enum { TABLE_RECENT = 128 };
 
-/* A change that has succeeded. */
+/* A successful creation, update or deletion of an item. */
 struct change {
 	long long seq;
-	long long number; /* of the version that it made; 0 for a deletion */
+	long long number; /* the item's new version number; 0 for a deletion */
 	const char *op;
 	char id[ITEM_ID_SIZE];
 };
 
-/* A table with only `room` is empty. */
+/* All items of the playground's database, in memory. For an empty table, set `room` (the capacity in bytes) and zero the
+ * rest. */
 struct table {
 	size_t room;
-	void *items; /* a tree of tsearch(3), by id */
+	void *items; /* the items, in a tsearch(3) tree ordered by id */
 	struct index index;
-	long long seq;                      /* the number of changes so far */
-	long long floor;                    /* the highest version of any deleted item */
-	char at[ITEM_TIME_SIZE];            /* the time of the last batch */
-	size_t bytes;                       /* about the size of a snapshot */
-	struct change recent[TABLE_RECENT]; /* by `seq` */
+	long long seq;   /* the number of item changes applied so far */
+	long long floor; /* the highest version number of any deleted item */
+	/* The timestamp of the latest write to the database log. It dates the changes in that write. */
+	char at[ITEM_TIME_SIZE];
+	/* The bytes in use, which is roughly the size of a snapshot of the table. */
+	size_t bytes;
+	/* The latest item changes, indexed by their `seq` modulo TABLE_RECENT. */
+	struct change recent[TABLE_RECENT];
 };
 
-/* The result of a line. */
+/* The result of applying one line of the database log. ITEM_CHANGED means that the item's version did not match
+ * If-Match. */
 enum verdict { ITEM_DONE, ITEM_MISSING, ITEM_EXISTS, ITEM_CHANGED, ITEM_FULL, ITEM_INVALID };
 
-/* Applies a line of the log. Only ITEM_DONE changes the table. */
+/* Applies one line of the database log to the table. The table is unchanged unless the result is ITEM_DONE. */
 enum verdict table_apply(struct table *table, const cJSON *line);
 
-/* Returns the versions of an item, oldest first, or NULL. They last until the table changes. */
+/* Returns the versions of the item `id`, oldest first, or NULL if there is no such item. The list is valid until the
+ * table changes. */
 const struct versions *table_find(const struct table *table, const char *id);
 
-/* Writes the lines that rebuild the table. Every node writes the same bytes. */
+/* Appends a snapshot of the table to `out`, as lines for the database log. Every node produces the same bytes for the
+ * same table. */
 void table_snapshot(const struct table *table, struct text *out);
 
-/* Empties the table. It keeps its room and its recent changes. */
+/* Removes all items from the table, and resets its counters. The members `room` and `recent` are kept. */
 void table_clear(struct table *table);
 
 #endif

@@ -8,7 +8,8 @@
 /* Returns true if `text` has nothing but white space. */
 bool unicode_is_blank(const char *text);
 
-/* Returns `text` in lower case and with plain blanks for white space, for the caller to free. */
+/* Returns a copy of `text` for searching: in lower case, with each white space character replaced by a space. The caller
+ * frees it. */
 wchar_t *unicode_fold(const char *text);
 
 #endif

@@ -4,11 +4,12 @@
 
 #include "store.h"
 
-/* Starts the thread, and one that compacts the log. `node` is this one's id. Returns false after printing why. */
+/* Starts two threads: one commits item changes, and the other compacts the database log. `node` points to this node's id.
+ * Returns false after a message on failure. */
 bool writer_start(const int *node);
 
-/* Queues a line. It never blocks. The thread calls `pending->done` with the
- * result, which then owns `pending->version`. */
+/* Queues an item change for the database log, without blocking. The writer thread later stores the result in `pending`
+ * and calls `pending->done`, which must drop the reference in `pending->version`. */
 void writer_submit(const cJSON *line, struct pending *pending);
 
 #endif

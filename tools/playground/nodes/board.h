@@ -12,22 +12,23 @@
 #include "playground/security/report.h"
 
 #define NODES 3
-#define ETCD_PORT_OFFSET 100 /* from a node's web port to the client port of its etcd */
+/* A node's etcd member listens for clients on the node's web port plus this offset. */
+#define ETCD_PORT_OFFSET 100
 
 enum node_state { NODE_RUNNING, NODE_STARTING, NODE_KILLED, NODE_PAUSED, NODE_PARTITIONED };
 
-/* The processes of a node. They start in this order and stop in reverse. */
+/* The processes of a playground node, called its parts. They start in this order and stop in reverse. */
 enum part { PART_RELAY, PART_ETCD, PART_MOUNT, PART_WEB, PARTS };
 
 enum run_state { RUN_IDLE, RUN_PAINTING, RUN_VERIFIED, RUN_FAILED, RUN_STOPPED };
 
 /* The status of a member of etcd. */
 struct member_report {
-	int64_t at_ms; /* when it answered, by monotonic_ms() */
+	int64_t at_ms; /* when the etcd member answered, by monotonic_ms() */
 	uint64_t id, leader, term, commit_index, applied_index, revision, db_bytes;
 };
 
-/* The status of a mount, and the last line of its audit log. */
+/* The state of a node's mount, with the sequence number and hash of the last line in its audit log. */
 struct mount_report {
 	int64_t at_ms;
 	uint64_t seq;
@@ -36,30 +37,38 @@ struct mount_report {
 
 struct board_node {
 	_Atomic int port;
-	_Atomic pid_t supervisor;     /* 0: none */
-	_Atomic pid_t groups[PARTS];  /* the process group of each part, or 0 */
-	_Atomic bool quit;            /* order: the supervisor ends */
-	_Atomic enum node_state wish; /* order: any state but NODE_STARTING */
-	_Atomic int signal;           /* order: end all parts with it; 0 once they have ended */
-	_Atomic int64_t due_ms;       /* the orders wait until then */
-	_Atomic int64_t hang_ms;      /* order: the mount is stopped until then */
-	_Atomic int64_t ended_ms;     /* when a part last ended; older reports are out of date */
-	_Atomic bool paused;          /* the parts have got SIGSTOP */
-	_Atomic bool ready;           /* the node has served since it was started */
-	/* Each report is kept twice, so a writer that is paused halfway blocks no reader. */
+	_Atomic pid_t supervisor;     /* the pid of the node's supervisor, or 0 if it has none */
+	_Atomic pid_t groups[PARTS];  /* the process group of each of the node's processes, or 0 */
+	_Atomic bool quit;            /* set to ask the node's supervisor to exit */
+	_Atomic enum node_state wish; /* the node's requested state; never NODE_STARTING */
+	/* The signal with which the supervisor is to end the node's processes. It is reset to 0 once they have ended. */
+	_Atomic int signal;
+	/* The supervisor delays the requested state change until this time, so that the node can still send its HTTP
+	 * reply. */
+	_Atomic int64_t due_ms;
+	/* The supervisor keeps the node's loktfs stopped until this time, to simulate a hang; 0 if no hang is
+	 * requested. */
+	_Atomic int64_t hang_ms;
+	/* When one of the node's processes last ended. Status reports from before then are ignored. */
+	_Atomic int64_t ended_ms;
+	_Atomic bool paused; /* true while the node's processes are paused with SIGSTOP */
+	/* True once the node has granted locks and served HTTP. It is reset when one of the node's processes ends. */
+	_Atomic bool ready;
+	/* How often `members` and `mounts` have been written. The count modulo 2 selects the current copy. The writer
+	 * fills the other copy, so pausing the writer blocks no reader. */
 	_Atomic unsigned member_count, mount_count;
 	struct member_report members[2];
 	struct mount_report mounts[2];
 	struct security_report security;
 };
 
-/* The latest run of the mosaic. Setting `state` to RUN_PAINTING orders it. */
+/* The latest run of the mosaic demo. Setting `state` to RUN_PAINTING asks a supervisor to start the run. */
 struct board_run {
 	_Atomic enum run_state state;
 	_Atomic unsigned id;
 	_Atomic bool stop;
 	_Atomic pid_t group;
-	int node; /* its supervisor runs the mosaic */
+	int node; /* the node whose supervisor runs the mosaic demo */
 	int columns, rows, workers, seed, tile_ms;
 	bool hosts[NODES];
 };
@@ -67,38 +76,42 @@ struct board_run {
 struct board {
 	struct board_node nodes[NODES];
 	struct board_run run;
-	uint32_t address; /* of --listen, or 0 */
+	uint32_t address; /* the IPv4 address given with --listen, or 0 */
 	bool auth;
-	bool one_log; /* false while nodes of version 0.1.0 run, which keep the items in 16 logs */
+	/* False while the running nodes are from Lokt 0.1.0, which keeps the items in 16 logs. */
+	bool one_log;
 };
 
-/* The board and the playground's absolute directory, after board_open(). */
+/* `board` is the playground's shared memory, and `board_dir` the absolute path of its directory. board_open() sets
+ * both. */
 extern struct board *board;
 extern const char *board_dir;
 
-/* The name of the board's file. It marks a directory as a playground's. */
+/* The name of the file that backs the playground's shared memory. It also identifies a directory as a playground's. */
 #define BOARD_FILE "lokt-playground.board"
 
-/* Maps the board in `dir`, and resets it if no node is claimed. Returns false after a message. */
+/* Maps the playground's shared memory from its file in `dir`, and resets it if no node has a supervisor. Returns false
+ * after a message on failure. */
 bool board_open(const char *dir);
 
-/* Claims a node until the returned descriptor is closed. Returns -1 if it is claimed already. */
+/* Reserves node `id` for the calling supervisor with a file lock, which lasts until the returned descriptor is closed.
+ * Returns -1 if the node is reserved already. */
 int board_claim(int id);
 
-/* Returns true if a supervisor or its janitor has claimed the node. */
+/* Returns true if node `id` is reserved with board_claim(), by a supervisor or by the process that cleans up after it. */
 bool board_claimed(int id);
 
-/* Takes the lock for giving and carrying out orders, and returns a descriptor to close.
- * Returns -1 if the lock is not free within `patience_ms`. */
+/* Takes the file lock that serializes changes to the playground, such as killing a node. Returns a descriptor, which the
+ * caller closes to unlock, or -1 if the lock is not free within `patience_ms`. */
 int board_lock(int patience_ms);
 
 /* Writes the absolute path of a file in the playground's directory, and returns `out`. */
 char *board_path(char out[PATH_MAX], const char *format, ...) __attribute__((format(printf, 2, 3)));
 
-/* Returns the state that users see. A node without a supervisor counts as killed. */
+/* Returns the state of node `id` as it is shown to users. A node without a supervisor counts as killed. */
 enum node_state node_state(int id);
 
-/* Returns the word for a state. */
+/* Returns the name of a node state, such as "running". */
 const char *node_state_name(enum node_state state);
 
 #endif

@@ -4,12 +4,12 @@
 
 #include <stdbool.h>
 
-/* Opens the board in the directory. With `create`, a missing or empty one becomes a playground's.
- * Without it, that case returns CODE_NOT_FOUND. Returns CODE_OK, or a code after a message. */
+/* Opens the playground's directory, and maps its shared memory (board.h). If the directory is missing or empty, sets it
+ * up if `create` is true, and otherwise fails with CODE_NOT_FOUND. Returns CODE_OK, or an exit code after a message. */
 int directory_open(const char *wanted, bool create);
 
-/* Removes the playground's files from the open directory, and the directory if it is empty then.
- * No node may run. Returns an exit code. */
+/* Removes the playground's files, and then its directory if that is empty. Call it after directory_open(), while no node
+ * runs. Returns an exit code. */
 int directory_remove(void);
 
 #endif

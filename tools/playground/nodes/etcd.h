@@ -7,13 +7,14 @@
 
 #include "board.h"
 
-/* Reads the member's status. */
+/* Reads the status of the etcd member of node `id`. Returns false on failure. */
 bool etcd_status(int id, struct member_report *out);
 
-/* Makes the member, which must be the leader, hand over to the member with the id `successor`. */
+/* Transfers etcd's leadership from node `id`, which must be the leader, to the etcd member whose member id is
+ * `successor`. */
 bool etcd_move_leader(int id, uint64_t successor);
 
-/* Writes a snapshot of the member's database, as `etcdctl snapshot save` does. */
+/* Writes a snapshot of the etcd database of node `id` to `out`, as `etcdctl snapshot save` does. */
 bool etcd_snapshot(int id, FILE *out);
 
 #endif

@@ -5,11 +5,12 @@
 
 #include <stdbool.h>
 
-/* Starts the janitor for the caller's nodes. It inherits their claims, and keeps them until it has
- * cleaned up. Returns false with errno set if it cannot start. */
+/* Starts the janitor, the process that cleans up the caller's nodes when the caller ends. The janitor inherits the locks
+ * from board_claim(), and holds them until it is done. Returns false with errno set on failure. */
 bool janitor_start(void);
 
-/* Kills the processes of the caller's nodes, removes their mounts, and ends the janitor. */
+/* Kills the processes of the nodes that the caller supervises, and removes their mounts. Then ends the process that
+ * janitor_start() started. */
 void janitor_finish(void);
 
 #endif

@@ -3,14 +3,16 @@
 #ifndef PLAYGROUND_NODES_PAINTER_H
 #define PLAYGROUND_NODES_PAINTER_H
 
-/* The lock that the workers take. */
+/* The name of the lock that the mosaic demo's workers take. */
 #define MOSAIC_LOCK "mosaic"
 
-/* The files and the output of the latest run, in the playground's directory. */
+/* MOSAIC_DIR holds the files of the latest mosaic run, and MOSAIC_LOG its output. Both are in the playground's
+ * directory. */
 #define MOSAIC_DIR "mosaic"
 #define MOSAIC_LOG "mosaic.log"
 
-/* Starts, stops or reaps the run on the board, if node `id` ordered it. Does not wait. */
+/* Starts, stops or reaps the mosaic demo, as requested in the shared memory (board.h). Does nothing unless the run was
+ * requested through node `id`. It does not block. */
 void painter_step(int id);
 
 #endif

@@ -4,19 +4,19 @@
 
 #include "board.h"
 
-/* A node's name as a host and as a member of etcd. Its directory has the same name. */
+/* The format of a node's name. It names the node's host in the cluster, its etcd member and its directory. */
 #define NODE_NAME "node%d"
 
 /* A node's mount point in the playground's directory. */
 #define NODE_MOUNT NODE_NAME "/mount"
 
-/* Starts a part of a node, and returns its process group. Returns 0 if fork(2) fails. */
+/* Starts one of the processes of node `id`, and returns its process group. Returns 0 if fork(2) fails. */
 pid_t part_start(int id, enum part part);
 
-/* Writes the path of a part's log, and returns `out`. */
+/* Writes the path of the log file of one of a node's processes to `out`, and returns `out`. */
 char *part_log(char out[PATH_MAX], int id, enum part part);
 
-/* Returns the word for a part. */
+/* Returns the name of one of a node's processes: "relay", "etcd", "mount" or "web". */
 const char *part_name(enum part part);
 
 #endif

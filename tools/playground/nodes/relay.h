@@ -3,12 +3,13 @@
 #ifndef PLAYGROUND_NODES_RELAY_H
 #define PLAYGROUND_NODES_RELAY_H
 
-/* The Unix sockets of a node, in the playground's directory. etcd requires the form host:port. */
+/* A node's Unix sockets, in the playground's directory. Other etcd members connect to RELAY_SOCKET, and the relay
+ * forwards their traffic to the node's own member at PEER_SOCKET. etcd requires names of the form host:port. */
 #define RELAY_SOCKET "relay:%d"
 #define PEER_SOCKET "peer:%d"
 
-/* Forwards connections to the member of node `id`, and drops those from or to a partitioned node.
- * Runs in the playground's directory. Returns an exit code only if it cannot listen. */
+/* Forwards connections from other etcd members to the member of node `id`, and drops them if either node is partitioned.
+ * The working directory must be the playground's. Returns only if it cannot listen, with an exit code. */
 int relay_main(int id);
 
 #endif

@@ -5,19 +5,21 @@
 
 #include "board.h"
 
-/* The interval of the samples. All nodes sample at the same moments, so their numbers compare. */
+/* How often a node samples its etcd member and its mount. All nodes sample at the same moments, so their numbers are
+ * comparable. */
 #define REPORT_MS 200
 
-/* Starts the threads that report on node `id`. Returns false if it cannot. */
+/* Starts the threads that sample the etcd member and the mount of node `id`. Returns false on failure. */
 bool report_start(int id);
 
-/* Returns the latest report on a node's member. It is zeroed if there is none. */
+/* Returns the latest sampled status of the etcd member of node `id`, or a zeroed struct if there is none. */
 struct member_report report_member(int id);
 
-/* Returns the latest report on a node's mount. It is zeroed if there is none. */
+/* Returns the latest sampled status of the mount of node `id`, or a zeroed struct if there is none. */
 struct mount_report report_mount(int id);
 
-/* Returns true if reports made after `since_ms` show a leader and a mount that grants locks. */
+/* Returns true if the etcd member of node `id` knows a leader and the node's mount grants locks, according to samples
+ * taken after `since_ms`. */
 bool report_serves(int id, int64_t since_ms);
 
 #endif

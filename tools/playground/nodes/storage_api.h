@@ -4,16 +4,17 @@
 
 #include "playground/web/http.h"
 
-/* The folder of the snapshots, in the playground's directory. */
+/* The folder for snapshots of etcd's database, in the playground's directory. */
 #define SNAPSHOTS "snapshots"
 
-/* Returns {"id","wal_bytes","wal_files","db_bytes"}. The caller deletes it. */
+/* Returns the disk use of a node's etcd member as {"id","wal_bytes","wal_files","db_bytes"}. The caller deletes the
+ * JSON. */
 cJSON *storage_of_node(int id);
 
-/* Replies with the sizes of all nodes, and the snapshots from the oldest to the newest. */
+/* Replies with the disk use of each node's etcd member, and with the list of saved snapshots, oldest first. */
 void storage_stats(struct http_request *request);
 
-/* Saves a snapshot of the leader's database, and removes all but the newest five. */
+/* Handles the request to save a snapshot of the etcd leader's database. Only the newest five snapshots are kept. */
 void storage_snapshot(struct http_request *request);
 
 #endif

@@ -6,14 +6,14 @@
 #include "board.h"
 
 struct supervisor_options {
-	int first, last; /* the nodes to run */
+	int first, last; /* the ids of the first and the last node to run */
 	int ports[NODES];
-	uint32_t address; /* of --listen, or 0 */
+	uint32_t address; /* the IPv4 address given with --listen, or 0 */
 	bool foreground, auth;
 };
 
-/* Starts the nodes on the open board, and prints their addresses. Returns an exit code once they
- * serve, or with `foreground` once they have been stopped. */
+/* Starts the playground's nodes, and prints their URLs. Call board_open() first. Returns an exit code once the nodes are
+ * ready. If `options->foreground` is set, it returns only after they have been stopped. */
 int supervisor_start(const struct supervisor_options *options);
 
 #endif

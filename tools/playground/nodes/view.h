@@ -6,30 +6,31 @@
 
 #include "board.h"
 
-/* A node that is down keeps the numbers of its last reports. */
+/* The state of one playground node. If the node is down, `member` and `mount` keep the numbers that it last reported. */
 struct node_view {
 	enum node_state state;
 	struct member_report member;
 	struct mount_report mount;
-	bool up;      /* its member of etcd answers */
-	bool follows; /* it is the leader, or is connected to it */
-	bool serves;  /* it follows, and its mount grants locks */
-	bool differs; /* its audit log contradicts that of another node */
+	bool up;      /* true if the node's etcd member answers */
+	bool follows; /* true if the node is etcd's leader, or is connected to the leader */
+	/* True if the node is running, `follows` is true, and its mount grants locks. */
+	bool serves;
+	bool differs; /* true if the node's audit log contradicts that of another node */
 };
 
 struct view {
 	struct node_view nodes[NODES];
-	int leader; /* -1 unless a majority follows one */
+	int leader; /* the id of the node that is etcd's leader; -1 if no leader has a majority */
 	uint64_t term, commit_index;
 };
 
-/* Returns the present view, without waiting for any node. */
+/* Returns the current state of the playground's cluster, without waiting for any node. */
 struct view view_take(void);
 
-/* Returns the cluster's status for the API of node `own`. The caller deletes it. */
+/* Returns the cluster's status as JSON, for an HTTP reply from node `own`. The caller deletes the JSON. */
 cJSON *view_status(int own);
 
-/* Returns the health of node `own` for the API. The caller deletes it. */
+/* Returns the health of node `own` as JSON for the HTTP API. The caller deletes the JSON. */
 cJSON *view_health(int own);
 
 #endif

@@ -16,7 +16,7 @@ enum guard {
 	GUARDS
 };
 
-/* How many recently refused IP addresses a node remembers. */
+/* How many IP addresses a node remembers as recently refused by an IP rule or a limit. */
 enum { BLOCKED_KEPT = 16 };
 
 /* One node's security counters and the state of its circuit breaker. Only that node's web server writes them. */
@@ -24,7 +24,7 @@ struct security_report {
 	_Atomic uint64_t allowed, refused[GUARDS];
 	_Atomic int connections;
 	_Atomic unsigned blocked_count;
-	/* A ring of recently refused IP addresses; 0: unused. */
+	/* A ring of the IP addresses that an IP rule or a limit has recently refused. Unused entries are 0. */
 	_Atomic uint32_t blocked[BLOCKED_KEPT];
 	/* When the statfs(2) call that tests the mount for a hang began, or 0 if none is in progress. */
 	_Atomic int64_t probe_ms;

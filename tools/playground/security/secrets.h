@@ -1,5 +1,5 @@
-/* Manages the key with which the nodes authenticate to each other, and the password of each login role. They are stored
- * in the playground's directory. */
+/* Manages the secret key that authenticates requests from the nodes and the benchmark, and the password of each login
+ * role. They are stored in the playground's directory. */
 #ifndef PLAYGROUND_SECURITY_SECRETS_H
 #define PLAYGROUND_SECURITY_SECRETS_H
 
@@ -11,31 +11,31 @@
 #define KEY_HEADER "X-Playground-Key"
 #define SECURITY_DIR "security"
 
-/* Returns the word for a role. */
+/* Returns the name of a login role, such as "viewer". */
 const char *role_name(enum http_role role);
 
-/* Returns the role of that name, or ROLE_NONE. */
+/* Returns the login role called `name`, or ROLE_NONE if there is none. */
 enum http_role role_named(const char *name);
 
 /* Writes `digits` random hexadecimal digits, at most 256, and a NUL. */
 void random_hex(char *out, size_t digits);
 
-/* Replaces a file of the directory in one step, with mode 0600. Needs board_lock().
- * Returns false with errno set if that fails. */
+/* Atomically replaces the file `name` in the playground's directory with `text`, with mode 0600. The caller must hold
+ * board_lock(). Returns false with errno set on failure. */
 bool private_write(const char *name, const char *text);
 
-/* Loads the key for this process and its children, and creates it if it is missing.
- * Needs board_lock(). Returns false after a message. */
+/* Loads the playground's secret key for this process and its children, creating the key if it is missing. The caller must
+ * hold board_lock(). Returns false after a message on failure. */
 bool key_prepare(void);
 
-/* Returns the header line that carries the key. */
+/* Returns the HTTP header line that carries the playground's secret key. */
 const char *key_header(void);
 
-/* Returns true if `text` is the key. */
+/* Returns true if `text` is the playground's secret key. */
 bool key_matches(const char *text);
 
-/* Makes and prints new passwords if there are none, or if `replace` is set.
- * Returns false after a message. */
+/* Generates, stores and prints a password for each login role, if there are none yet or `replace` is true. Returns false
+ * after a message on failure. */
 bool passwords_make(bool replace);
 
 /* Returns when the passwords were made, in milliseconds since 1970, or 0 if there are none. */

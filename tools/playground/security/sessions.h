@@ -5,26 +5,27 @@
 
 #include "playground/web/http.h"
 
-/* The sizes of a token and of its hash as text, and the life of a session. */
+/* The buffer sizes for a login token and for its hash in hexadecimal, and the lifetime of a login session. */
 enum { TOKEN_SIZE = 96, TOKEN_HASH_SIZE = 65, SESSION_SECONDS = 24 * 3600 };
 
-/* Starts the thread. Returns false after a message. */
+/* Starts the thread that copies the login sessions from the mount to memory. Returns false after a message on failure. */
 bool sessions_start(const struct web_options *options);
 
-/* Returns false until this node has read the sessions once. */
+/* Returns true once this node has read the login sessions from the mount. */
 bool sessions_known(void);
 
-/* Writes the token's hash, and returns its role or ROLE_NONE. Waits up to two seconds for a token
- * that another node has just issued. */
+/* Returns the role that a login token grants, or ROLE_NONE, and writes the token's hash to `hash`. If another node has
+ * just issued the token, waits up to two seconds for its session to appear. */
 enum http_role session_find(const char *token, char hash[TOKEN_HASH_SIZE]);
 
-/* Returns the role of the session with this hash, or ROLE_NONE. */
+/* Returns the role of the login session whose token has this hash, or ROLE_NONE if the session is unknown or has
+ * expired. */
 enum http_role session_role(const char *hash);
 
-/* Stores a new session and writes its token. Returns 0 or an errno. */
+/* Creates a login session with `role`, and writes its new token to `token`. Returns 0 or an errno. */
 int session_begin(enum http_role role, char token[TOKEN_SIZE]);
 
-/* Ends the session with this hash, if there is one. Returns 0 or an errno. */
+/* Ends the login session whose token has this hash, if there is one. Returns 0 or an errno. */
 int session_end(const char *hash);
 
 #endif

@@ -9,47 +9,50 @@
 
 enum { RULES_MAX = 64 };
 
-/* The limits of one address on one node. The local ones are for 127.0.0.1. */
+/* The limits on request rate and connections that each node applies to each client IP address. LIMIT_LOCAL_* are for
+ * 127.0.0.1. */
 enum limit { LIMIT_RATE, LIMIT_CONNECTIONS, LIMIT_LOCAL_RATE, LIMIT_LOCAL_CONNECTIONS, LIMITS };
 
-/* Allows or denies the addresses whose first `bits` are those of `network`. */
+/* An IP rule. It allows or denies the addresses in `network`, whose prefix length is `bits`. */
 struct rule {
 	uint32_t network;
 	uint8_t bits;
 	bool allow;
 };
 
-/* All that an admin can change. */
+/* The security settings that the playground's admin can change: the limits and the IP rules. */
 struct settings {
 	int limits[LIMITS], rule_count;
 	struct rule rules[RULES_MAX];
 };
 
-/* The member of the settings that is wrong, and what it should be. */
+/* Describes an invalid security setting: `field` is its name, and `wanted` says which values are valid. */
 struct settings_fault {
 	const char *field;
 	char wanted[128];
 };
 
-/* Returns false if `text` is NULL or not an address. */
+/* Parses a dotted IPv4 address into host byte order. Returns false if `text` is NULL or invalid. */
 bool address_parse(const char *text, uint32_t *address);
 
-/* Writes an address, and returns `out`. */
+/* Formats an IPv4 address in dotted form, and returns `out`. */
 char *address_text(char out[16], uint32_t address);
 
-/* Returns the current settings, at the cost of one system call. */
+/* Returns the current security settings. While their file is unchanged, this costs one system call. */
 struct settings settings_get(void);
 
-/* Returns false if the first rule that matches denies the address. */
+/* Returns true if the IP rules allow `address`. The first matching rule decides, and without a match the address is
+ * allowed. */
 bool settings_allow(const struct settings *settings, uint32_t address);
 
-/* Takes over the members that `json` has. Returns false if one is wrong. */
+/* Overwrites the settings that `json` names, and keeps the others. Returns false and fills `fault` if one is invalid. */
 bool settings_merge(struct settings *settings, const cJSON *json, struct settings_fault *fault);
 
-/* Returns the settings as a new object. */
+/* Returns the settings as JSON, which the caller deletes. */
 cJSON *settings_json(const struct settings *settings);
 
-/* Puts the settings into effect. Needs board_lock(). Returns false with errno set on failure. */
+/* Writes the settings to the file that all nodes read. The caller must hold board_lock(). Returns false with errno set on
+ * failure. */
 bool settings_save(const struct settings *settings);
 
 #endif

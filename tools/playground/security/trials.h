@@ -5,19 +5,20 @@
 
 #include "playground/web/http.h"
 
-/* 127.0.0.66, which the default rule denies. */
+/* The address 127.0.0.66, which the default IP rule denies, so that the firewall can be demonstrated. */
 #define TRIAL_DENIED 0x7f000042u
 
-/* Sends more requests than the rate limit allows. */
+/* Demonstrates the rate limit: sends this node too many requests, and replies with how many were refused. */
 void trial_rate(struct http_request *request);
 
-/* Opens more connections than the limit allows. */
+/* Demonstrates the connection limit: opens too many connections to this node, and replies with how many were refused. */
 void trial_connections(struct http_request *request);
 
-/* Sends one request from the loopback address that the body names. */
+/* Demonstrates the IP rules: sends this node one request from the loopback address in the body's "address", or else from
+ * TRIAL_DENIED, and replies with the outcome. */
 void trial_firewall(struct http_request *request);
 
-/* Orders the supervisor to stop this node's mount for some seconds. */
+/* Demonstrates the circuit breaker: asks the node's supervisor to pause this node's loktfs for a few seconds. */
 void trial_circuit(struct http_request *request);
 
 #endif

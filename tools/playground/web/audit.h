@@ -4,11 +4,12 @@
 
 #include <stdint.h>
 
-/* A thread that passes each line of the audit log of `mount`, a path, to events_append() once.
- * It waits while the mount is away, and never returns. */
+/* A thread's main function, which follows the audit log and passes each line to events_append() once. `mount` is the path
+ * of the mount point. While that is not mounted, the thread waits. It never returns. */
 void *audit_follow(void *mount);
 
-/* Returns the number of lines that arrived since the last call, not counting history. */
+/* Returns the number of new audit log lines since the last call. It leaves out the old lines that are read on opening the
+ * log, and the lines about files/items. */
 uint64_t audit_take_count(void);
 
 #endif

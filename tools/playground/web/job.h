@@ -5,22 +5,24 @@
 
 #include "http.h"
 
-/* Returns {"command"}, the shell line for the arguments `argv`, which end with NULL. If the first
- * is job_lokt, the line sets the mount and the owner. The caller deletes the result. */
+/* Formats `argv`, which ends with NULL, as a shell command, and returns {"command": ...} for the caller to delete. If
+ * argv[0] is job_lokt, the command also sets LOKT_MOUNT and LOKT_OWNER. */
 cJSON *job_describe(const struct web_options *options, const char *const argv[]);
 
-/* The name by which the user's shell finds this playground's `lokt`, after job_init(). */
+/* The command that runs this playground's `lokt`: "lokt" if PATH finds that program, or else its absolute path.
+ * job_init() sets it. */
 extern char job_lokt[];
 
-/* Finds `lokt`. Returns false, after printing why, if there is none. */
+/* Finds the `lokt` program, and sets job_lokt. Returns false after a message if the program is missing. */
 bool job_init(const struct web_options *options);
 
-/* Starts a job, and returns what job_report() does. With `wait`, the job has ended by then.
- * Returns NULL with errno, which is EBUSY if too many jobs are running. */
+/* Starts the command `argv`, and returns its status in the format of job_report(). If `wait` is true, first waits for the
+ * command to end. Returns NULL with errno set on failure; EBUSY means that too many commands are running. */
 cJSON *job_run(const struct web_options *options, const char *const argv[], bool wait);
 
-/* Returns {"job", "command", "output", "exit"}, which the caller deletes. `exit` is null while the
- * job runs. Returns NULL if there is no such job, or if newer ones have replaced it. */
+/* Returns the status of a background command from job_run() as {"job", "command", "output", "exit"}, for the caller to
+ * delete. "exit" is null while the command runs. Returns NULL if `id` is unknown, or if newer commands have displaced its
+ * record. */
 cJSON *job_report(int id);
 
 #endif

@@ -4,10 +4,11 @@
 
 #include "http.h"
 
-/* Opens the page's folder. Returns false, after printing why, if there is none. */
+/* Opens the folder with the web page's static files. Returns false after a message on failure. */
 bool page_start(const struct web_options *options);
 
-/* Replies with the file that the path names. Returns false, without a reply, if there is none. */
+/* Replies with the static file that the request's URL path names. Returns false without replying if there is no such
+ * file. */
 bool page_serve(struct http_request *request);
 
 #endif

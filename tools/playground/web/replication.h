@@ -5,7 +5,7 @@
 
 #include "http.h"
 
-/* Starts their threads. Returns false, after printing why, if that fails. */
+/* Starts the threads that feed the event stream STREAM_REPLICATION. Returns false after a message on failure. */
 bool replication_start(const struct web_options *options);
 
 #endif

@@ -7,44 +7,48 @@
 #include "http.h"
 #include "playground/security/gate.h"
 
-/* How often a request may call http_set_header(). */
+/* The most headers that http_set_header() can add to one reply. */
 enum { REPLY_HEADERS_MAX = 12 };
 
-/* One request, from its headers until its reply is sent. */
+/* The state of an HTTP request, from the arrival of its headers until its reply is sent. */
 struct http_request {
 	struct MHD_Connection *connection;
 	const struct web_options *options;
 	const char *method, *path;
 	struct caller caller;
 	char id[256];
-	char *text;      /* the body as it arrived */
-	size_t received; /* its size; bytes beyond HTTP_BODY_MAX are only counted */
+	char *text; /* the request's body, unparsed */
+	/* The body's size so far; bytes beyond HTTP_BODY_MAX are counted but not kept. */
+	size_t received;
 	cJSON *body;
 	struct {
 		const char *name;
 		char *value;
-	} headers[REPLY_HEADERS_MAX]; /* of the reply */
+	} headers[REPLY_HEADERS_MAX]; /* the reply's headers, from http_set_header() */
 	int header_count;
 	unsigned status;
-	struct MHD_Response *response; /* owned; the server's thread sends it */
+	/* The reply, which the request owns until it is freed. The thread of libmicrohttpd sends it. */
+	struct MHD_Response *response;
 	bool complete, begun;
-	_Atomic int holds; /* the handler, and each http_defer() */
+	/* A reference count: 1 for the handler, plus 1 for each http_defer(). The reply is sent when it drops to 0. */
+	_Atomic int holds;
 };
 
-/* Adds a piece of the body. Returns false if memory ran out. */
+/* Appends received data to the request's body. Returns false if memory ran out. */
 bool request_receive(struct http_request *request, const char *data, size_t size);
 
-/* Checks the address and parses the body. Returns false after replying with an error. */
+/* Checks that the request's URL is valid UTF-8, and parses its body as JSON. Returns false after sending an error
+ * reply. */
 bool request_parse(struct http_request *request);
 
-/* Reads a whole decimal number. Returns false if `text` is anything else. */
+/* Parses `text` as a decimal integer. Returns false if it is anything else. */
 bool request_number(const char *text, long long *value);
 
 /* Frees a request, which may be NULL. */
 void request_free(struct http_request *request);
 
-/* Takes over `response` as the reply, with the content type `type` unless that is NULL.
- * A NULL response closes the connection. */
+/* Makes `response` the request's reply, and takes ownership of it. `type` is the Content-Type, or NULL for none. If
+ * `response` is NULL, the connection is closed without a reply. */
 void reply_send(struct http_request *request, unsigned status, const char *type,
 	struct MHD_Response *response);
 

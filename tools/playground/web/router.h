@@ -4,16 +4,17 @@
 
 #include "http.h"
 
-/* Starts all modules. Returns false, after printing why, if one fails. */
+/* Calls the start function of each struct http_module. Returns false after a message if one fails. */
 bool router_start(const struct web_options *options);
 
-/* Answers a request by its route, with a file of the page, or with 404 or 405. */
+/* Answers a request by calling its route's handler, or with a static file. If neither exists, replies with status 404 or
+ * 405. */
 void router_answer(struct http_request *request);
 
 /* Calls `visit` for each route. */
 void router_each(void (*visit)(void *data, const struct http_route *route), void *data);
 
-/* Returns true if router_answer() will not block. */
+/* Returns true if router_answer() will not block on this request. */
 bool router_is_prompt(struct http_request *request);
 
 #endif

@@ -4,14 +4,14 @@
 
 #include "http.h"
 
-/* Derives the allowed origins from the ports. */
+/* Computes the origins that may use this web server from a browser, which are the URLs of the playground's nodes. */
 void site_start(const struct web_options *options);
 
-/* Returns false, after replying 403, if the request is for another host or from another site.
- * Otherwise adds the CORS headers to the coming reply. */
+/* Checks a request's Host and Origin. If it is for another host or from another site, replies with status 403 and returns
+ * false. Otherwise adds the CORS headers to its reply and returns true. */
 bool site_admit(struct http_request *request);
 
-/* Answers a CORS preflight for a path that has these methods. */
+/* Answers a CORS preflight request. `methods` lists the HTTP methods that the requested path allows. */
 void site_preflight(struct http_request *request, const char *methods);
 
 /* Returns the page's Content-Security-Policy. */

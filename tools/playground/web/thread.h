@@ -7,7 +7,8 @@
 /* Starts a detached thread. Returns false, after printing why, if that fails. */
 bool web_thread(void *(*run)(void *data), const void *data);
 
-/* Calls `run` at once, on an idle thread or on a new one, so it may block. Fails as web_thread(). */
+/* Calls `run(data)` at once on an idle or new worker thread, so `run` may block. Returns false if no thread can be
+ * started. */
 bool web_work(void (*run)(void *data), void *data);
 
 #endif

@@ -12,12 +12,14 @@ enum { WEB_NODES = 3 };
 struct web_options {
 	int node_id;
 	int port;
-	int ports[WEB_NODES]; /* of all nodes, by id */
+	int ports[WEB_NODES]; /* the web server port of each node, indexed by node id */
 	const char *mount;    /* this node's mount point; it need not be mounted */
 	const char *dir;      /* the playground's directory */
-	const char *page;     /* the folder of the page; NULL finds it from the program's path */
-	uint32_t address;     /* a second address to listen on, in host order, or 0 */
-	bool auth;            /* 127.0.0.1 needs a login too */
+	/* The folder with the web page's files. If NULL, it is found relative to the program. */
+	const char *page;
+	/* An IPv4 address to listen on besides 127.0.0.1, in host byte order, or 0. */
+	uint32_t address;
+	bool auth; /* true if clients on 127.0.0.1 must log in too */
 };
 
 /* Serves until SIGTERM or SIGINT, then ends the process with status 0.

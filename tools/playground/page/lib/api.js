@@ -1,4 +1,4 @@
-// Sends API requests. They go to the node from which the worker in feed.js currently receives events.
+// Sends API requests. By default they go to the node from which the worker in feed.js currently receives events.
 import { cluster, on } from './live.js';
 import { originOf } from './nodes.js';
 import { inView, later } from './screen.js';

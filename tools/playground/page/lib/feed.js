@@ -1,6 +1,6 @@
-// Runs as a shared worker that receives the cluster's events for all browser tabs, and sends the tabs a few summaries a
-// second. If the node that it listens to fails, it switches to another. Tabs cannot have event streams of their own,
-// because a browser opens only six connections to a server.
+// Runs as a web worker that receives the cluster's events for all tabs of one origin, and sends the tabs a few
+// summaries a second. If the node that it listens to fails, it switches to another. Tabs cannot have event streams of
+// their own, because a browser opens only six connections to a server.
 /** @import { Change, Status, Topics } from './types.js' */
 import { Chain } from './chain.js';
 import { answers, healthy, originOf } from './nodes.js';

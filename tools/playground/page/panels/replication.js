@@ -1,4 +1,4 @@
-// Draws the replication panel, which shows the cluster's rates, each node's lag and disk use, and etcd's snapshots.
+// Draws the replication panel, which shows the cluster's rates, each node's lag, one node's disk use, and etcd's snapshots.
 import { onClick } from '../lib/action.js';
 import { get, poll, post } from '../lib/api.js';
 import { find, show, tinted } from '../lib/dom.js';
