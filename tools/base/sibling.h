@@ -5,8 +5,8 @@
 
 #include <sys/types.h>
 
-/* Runs `run` in a new child process, which exits when that returns. It may only make system calls, since it shares the heap
- * and errno. Wait for its end before starting another. Returns its pid, or -1. */
+/* Calls `run` in a new child process, which exits when `run` returns. Returns the child's pid, or -1. The child shares
+ * the caller's heap and errno, so `run` may only make system calls. Wait for the child's end before starting another. */
 pid_t sibling_start(int (*run)(void *data), void *data);
 
 #endif

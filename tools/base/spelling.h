@@ -13,22 +13,24 @@
 #include "core/base/spec.h"
 #include "core/base/word.h"
 
-#define SPELLING_ROOM (3 * NAME_MAX_LEN + 1) /* for the spelling of any lock's name */
+/* The buffer size for a lock's name after spelling_make() has encoded it. */
+#define SPELLING_ROOM (3 * NAME_MAX_LEN + 1)
 
-/* Returns true if `text` begins with run/ or files/, encoded or not. */
+/* Returns true if `text` begins with run/ or files/. The slash may be percent-encoded. */
 bool spelling_is_path(const char *text);
 
-/* Writes the spelling of `path`. `out` needs three bytes for each of the path's, and one more. */
+/* Copies `path` to `out`, percent-encoded if it is not safe to print. `out` needs 3 * strlen(path) + 1 bytes. */
 void spelling_make(char *out, const char *path);
 
-/* Writes the bytes that `text` spells. Returns false if they are too many, or one is 0. */
+/* Decodes `text`, a path as spelling_make() writes it, into `path`. Returns false if the result is too long or contains a
+ * NUL. */
 bool spelling_read(char path[PATH_MAX], const char *text);
 
-/* Spells the name of the lock on `path`, which is shortened if the path is long. Returns false if it is no clean path
- * from run/ or files/ on. */
+/* Writes the name of the lock on the file `path`, encoded for printing. A long path gets a shortened name. Returns false
+ * unless `path` is a normalized path that begins with run/ or files/. */
 bool spelling_of_lock(char name[SPELLING_ROOM], const char *path);
 
-/* Writes the file name that a lock has in status/, freezes/ and locks/. */
+/* Writes the file name under which the lock `name` appears in the mount's status/, freezes/ and locks/. */
 void spelling_entry(char file[NAME_MAX_LEN + 1], const char *name);
 
 #endif

@@ -9,41 +9,47 @@
 
 #include "duration.h"
 
-/* Sleeps, at most until a signal is handled. */
+/* Sleeps for `ms` milliseconds. A signal handler ends the sleep early. */
 void sleep_ms(int64_t ms);
 
-/* Finds a program beside this one, in PATH or in sbin. Returns false if there is none. */
+/* Writes the path of the program `name`. It searches the running program's own folder, PATH and the sbin folders. Returns
+ * false if the program is not found. */
 bool program_find(char out[PATH_MAX], const char *name);
 
-/* Makes the argument `argv` of the next two functions from its words. */
+/* Builds a NULL-terminated `argv` from strings, for program_run() and program_call(). */
 #define ARGV(...) ((const char *[]){__VA_ARGS__, NULL})
 
-/* Replaces this process with the program argv[0]. */
+/* Replaces this process with the program argv[0]. If that fails, prints an error and exits with 127. */
 _Noreturn void program_run(const char *const argv[]);
 
-/* Runs a program and waits for it. Unless `out` is NULL, it gets the program's output without the last newline. With
- * `quiet` the program's messages are dropped. Returns the exit code, or -1 if a signal ended it or it did not start. */
+/* Runs a program and waits for it. Unless `out` is NULL, the program's output is stored there, without the last newline.
+ * With `quiet` its standard error is discarded. Returns the exit code, which is 127 if the program cannot be executed.
+ * Returns -1 if a signal killed the program, or no process could be created. */
 int program_call(const char *const argv[], char *out, size_t room, bool quiet);
 
-/* Creates a folder and those above it. Returns 0 or an errno. */
+/* Creates a folder and its missing parents, as `mkdir -p` does. Returns 0 or an errno. */
 int folder_make(const char *path, mode_t mode);
 
-/* Appends standard output and error to `log`, and reads standard input from /dev/null. */
+/* Redirects this process's standard output and error to the end of the file `log`, and its standard input to
+ * /dev/null. */
 void output_redirect(const char *log);
 
 /* Like fork(2), but the child gets `death_signal` when the parent ends. */
 pid_t child_fork(int death_signal);
 
-/* Like child_fork(), but the child leads a process group, keeps no descriptors, and writes to `log`. */
+/* Forks a child that leads a new process group, and gets `death_signal` when the parent ends. The child inherits no
+ * descriptors, and its output goes to the file `log`. Returns as fork(2) does. */
 pid_t group_fork(const char *log, int death_signal);
 
-/* Signals a process group, unless `group` is 0. */
+/* Sends the signal `number` to the process group `group`. Does nothing if `group` is 0. */
 void group_signal(pid_t group, int number);
 
-/* Returns true if the group's leader has ended, with its wait status. Kills the rest of it then. */
+/* Returns true if the leader of the process group `group`, a child of the caller, has ended. It then kills the group's
+ * other processes, and stores the leader's wait status in `*status`, unless `status` is NULL. */
 bool group_ended(pid_t group, int *status);
 
-/* Waits for group_ended(). Returns false if `group` is 0, or once monotonic_ms() reaches `end_ms`. */
+/* Waits until the leader of the process group `group` has ended, and then kills the group's other processes. Returns
+ * false if `group` is 0, or if monotonic_ms() reaches `end_ms` first. */
 bool group_await(pid_t group, int64_t end_ms);
 
 /* Returns 0 if a server could listen on this port of the loopback address, or else an errno. */
@@ -52,10 +58,11 @@ int port_check(int port);
 /* Returns true if a server accepts connections on this port of the loopback address. */
 bool port_listens(int port);
 
-/* Returns true if `path` is a mount point. Does not wait for its daemon. */
+/* Returns true if `path` is a mount point. It does not block, even if the mount's daemon hangs. */
 bool point_mounted(const char *path);
 
-/* Detach the mount at `path`. point_detach() first checks that there is one, which needs Linux 5.8. */
+/* Both unmount `path` lazily, as `umount -l` does. point_detach() first checks that `path` is a mount point, which needs
+ * Linux 5.8. */
 void mount_detach(const char *path);
 void point_detach(const char *path);
 

@@ -25,8 +25,8 @@ bool boot_is_pending(const char *path);
  * mount, and inside a job's container. */
 bool boot_is_forgotten(char advice[REMOUNT_TEXT], const char *point, const cJSON *status);
 
-/* Prints a warning and its remedy if the mount at `point` would not come back after a reboot. Call it only if the mount has
- * jobs with --overdue-after, and hints_are_wanted() is true. */
+/* Prints a warning and its remedy if the mount at `point` would not come back after a reboot. Call it only if the mount
+ * has watched jobs, and hints_are_wanted() is true. */
 void boot_hint(const char *point, const cJSON *status);
 
 /* Writes advice for a machine without systemd: the crontab line that starts the mount at `point` after a reboot. */

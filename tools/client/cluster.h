@@ -52,8 +52,8 @@ bool cluster_has_name(const cJSON *cluster, const char *name);
 /* Returns true if the host of a holder or a file has left the cluster: no host with that name has a session. */
 bool host_has_left(const struct mount *mount, const cJSON *item);
 
-/* Returns true if this host has never loaded the cluster's state from etcd. The host is either still loading, or has stopped
- * before the load was complete. */
+/* Returns true if this host's server has not loaded the cluster's state from etcd. The server is either still loading, or
+ * has stopped before the load was complete. */
 bool cluster_is_unread(const cJSON *cluster);
 
 /* Writes why this host is not serving, and the age of its copy of the cluster's state. Returns false if the host is serving,

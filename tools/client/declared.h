@@ -49,8 +49,8 @@ bool declared_bars(const struct mount *mount, const char *name);
 /* Asks the mount for the declared number of slots of `name`. Returns 0 if none is declared, or -1 with errno set. */
 int64_t declared_size(const struct mount *mount, const char *name);
 
-/* Sets request::slots to the number of slots that is declared for the requested lock. Does nothing unless request::adapts is
- * set, which means that the user has not chosen the number. Returns true if the request has changed. */
+/* Sets request::slots to the number of slots that is declared for the requested lock. Does nothing unless request::adapts
+ * is set, as it is for a single lock without --slots or --shared. Returns true if the request has changed. */
 bool declared_size_adopt(const struct mount *mount, struct request *request);
 
 #endif

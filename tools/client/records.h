@@ -45,8 +45,8 @@ int records_count_watches(const cJSON *records);
 int64_t record_time_ms(const cJSON *object, const char *key);
 
 /* Removes the record of the job `name` of the user `uid`. RECORDS_ANY_USER selects the caller's own record, or all users'
- * records if the caller is an admin. Returns 0 or an errno: ENOENT if the name has no record, EPERM if only other users have
- * a record. */
+ * records if the caller is an admin or the declaration's owner. Returns 0 or an errno: ENOENT if the name has no record,
+ * EPERM if only other users have a record. */
 int records_forget(const struct mount *mount, const char *name, int64_t uid);
 
 /* Acknowledges that the job `name` of the user `uid` is not healthy. With RECORDS_ANY_USER it does so for every user whose

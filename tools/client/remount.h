@@ -8,20 +8,23 @@
 
 #include "base/spelling.h"
 
-#define REMOUNT_TEXT (3 * WORD_QUOTED) /* room for any advice */
+#define REMOUNT_TEXT (3 * WORD_QUOTED) /* the buffer size for advice on how to start a mount */
 
-/* Writes what to do, such as "restart it with: systemctl restart loktfs@mnt-lokt". `path` is the mount point or a path in
- * it; NULL stands for this user's default. `dead`: the mount is still there, without its daemon. No daemon is asked. */
+/* Writes advice on how to start a mount, such as "restart it with: systemctl restart loktfs@mnt-lokt". `path` is the
+ * mount point or a path below it, or NULL for this user's default mount. Pass true for `dead` if it is still mounted but
+ * its daemon is gone. No request goes to a daemon. */
 void remount_advise(char out[REMOUNT_TEXT], const char *path, bool dead);
 
-/* Returns the words with which this user runs lokt or loktfs, such as "sudo lokt", or "/usr/sbin/loktfs" if it is not on the
- * PATH. They last until the next call. */
+/* Returns what this user must type to run the program `name`, which is lokt or loktfs. That is its full path if it is not
+ * on the PATH. With `as_root`, "sudo" comes first unless the user is root. The result lasts until the next call. */
 const char *remount_words(const char *name, bool as_root);
 
-/* Does the same for the loktfs of the mount at `point`. */
+/* Returns what this user must type to run loktfs for the mount at `point`, such as "sudo loktfs". The result lasts until
+ * the next call of this function or remount_words(). */
 const char *remount_program(const char *point);
 
-/* Returns true if another user has mounted at the absolute `path`, or this one may not write or create it. */
+/* Returns true if this user needs root to start a mount at the absolute `path`. That is so if another user's lokt mount
+ * is there, or if this user may not write to or create that folder. */
 bool remount_needs_root(const char *path);
 
 #endif

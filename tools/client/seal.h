@@ -8,16 +8,17 @@
 
 #include "core/base/chain.h"
 
-#define SEAL_ROOM (CHAIN_HEX + 1) /* room for a hash */
-#define SEAL_FIRST "GENESIS"      /* the prev of a first line */
+#define SEAL_ROOM (CHAIN_HEX + 1) /* the buffer size for a hash in hex */
+#define SEAL_FIRST "GENESIS"      /* the value of "prev" in the first line of a hash chain */
 
-/* Appends the two members of the chain to `line`: `,"prev":"…","h":"…"}` and a newline. `line` has `room` bytes, and
- * contains a JSON object without its last brace. Returns the length of the result, which has no NUL, or 0 if it does not
- * fit. */
+/* Completes a line of a hash chain by appending `,"prev":"…","h":"…"}` and a newline. `line` is a buffer of `room` bytes
+ * that contains a JSON object without its closing brace. `prev` is the previous line's hash. Returns the new length, or 0
+ * if the result does not fit. The result has no NUL. */
 size_t seal_add(char *line, size_t room, const char *prev);
 
-/* Checks a line, which ends with a NUL instead of its newline. Returns true if `h` is the hash of the line and the `prev`
- * that it names. Copies both out, or "" for one that is missing. */
+/* Returns true if a line of a hash chain is intact, which means that its member "h" is the hash of its contents. `line`
+ * must end with a NUL instead of its newline. The members "prev" and "h" are copied to `prev` and `h`, which are "" if
+ * not found. */
 bool seal_check(const char *line, size_t len, char prev[SEAL_ROOM], char h[SEAL_ROOM]);
 
 #endif

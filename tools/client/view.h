@@ -39,7 +39,7 @@ struct freeze_view {
 	const char *name;  /* what is frozen: a name, a path, a prefix or @all */
 	const char *owner, *label, *reason;
 	int64_t uid;
-	/* The time until the freeze ends, or -1 if it has no time limit. All commands print the remaining time from this
+	/* The time until the freeze ends, or -1 if there is no freeze. All commands print the remaining time from this
 	 * member. */
 	int64_t left_ms;
 	bool wide; /* true if the freeze is on a prefix or on all names (@all) */

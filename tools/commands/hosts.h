@@ -6,7 +6,7 @@
 
 struct mount;
 
-/* Prints them as tables or as JSON. Returns the exit code. */
+/* Prints a cluster's hosts and the members of its etcd, as tables or as JSON. Returns the exit code. */
 int hosts_show(const struct mount *mount, bool json);
 
 #endif

@@ -16,8 +16,8 @@ const char *who_cell(const struct party *party);
 /* Names the host of a holder or waiter, as in " on web1". Returns "" outside a cluster. */
 const char *host_text(const struct party *party);
 
-/* Names the process of a holder or waiter: "pid 4123", "lease", or "a process that the daemon cannot see". In a cluster, "
- * on HOST" follows. */
+/* Names the process of a holder or waiter: "pid 4123", "lease", or "a process that the daemon cannot see". In a cluster,
+ * " on HOST" follows. */
 const char *process_text(const struct party *party);
 
 /* Returns the lock names in an item of the status or the audit log, joined by '+', such as "a+b". It reads both the member

@@ -8,7 +8,8 @@
 
 #define REPORT_TEXT 1024
 
-/* Describes any report but REPORT_STOPPED and REPORT_ENDED. With `inquire` it asks the mount who broke the hold, which may hang. */
+/* Writes the message for a report from the warden to guard. The report must not be REPORT_STOPPED or REPORT_ENDED. If
+ * `inquire` is true, it reads the mount's audit log to learn why a hold was revoked, which may hang. */
 void report_spell(
 	char out[REPORT_TEXT], const struct duty *duty, const struct report *report, bool inquire);
 

@@ -8,7 +8,8 @@
 
 #include "duty.h"
 
-#define SUBLEASE_LOOK_MS 100 /* the longest time between two checks of the lease */
+/* The longest time between two checks that the lease of --under-lease still exists. */
+#define SUBLEASE_LOOK_MS 100
 
 /* Finds the lease for --under-lease, renews it once, and starts the process that keeps renewing it. It then sets
  * duty::reentered, and writes the lease's slot numbers to `slots`. Returns 0 on success or if there is no such lease. On

@@ -141,11 +141,12 @@ struct warden_effect {
 		DO_FORWARD,
 		/* Sends SIGTERM to the job, with job_ask_to_end(). */
 		DO_TERMINATE,
-		/* Kills the job with job_kill(), which explains the member `ask`. If the member `pause` is true, all
-		 * other processes of the container are stopped meanwhile. */
+		/* Sends SIGKILL to the job. If the member `ask` is true, the parent of a process that the warden may not
+		 * signal gets SIGTERM instead, since sudo passes that on. If the member `pause` is true, the warden first
+		 * stops all other processes of its container, and continues them after the kill. */
 		DO_KILL,
-		/* Excludes from the job the processes that do not have the hold's descriptor, so that they are not
-		 * killed. See job_spare(). */
+		/* Excludes a child of the warden and its descendants from the job if none of them has the hold's
+		 * descriptor. They are then not killed. See job_spare(). */
 		DO_SPARE,
 		/* Searches the job for a process that still needs the lock. A nested guard --reenter always counts. If
 		 * the member `lock` is true, so does any process with the hold's descriptor. */

@@ -18,7 +18,7 @@
 struct signal_receipt {
 	int sig; /* the signal's number, or 0 for no signal */
 	pid_t sender;
-	int64_t ms;   /* time of arrival, on CLOCK_BOOTTIME */
+	int64_t ms;   /* when the signal arrived, on CLOCK_BOOTTIME */
 	bool delayed; /* the recipient was stopped, so the signal may be much older */
 };
 

@@ -41,7 +41,7 @@ struct job_row {
 	const cJSON *last; /* the job's last run, from its record; NULL: none */
 	/* The status of the job's lock. If the lock is not in use, only its member `freeze` is filled in. */
 	struct lock_view lock;
-	/* Who acknowledged the job's trouble with --ack, and when; NULL if nobody has. */
+	/* Who acknowledged the job's trouble with --ack, and when; NULL if no acknowledgement is in force. */
 	const cJSON *acked;
 	/* A letter for each recent run, oldest first: s succeeded, f failed, u had no exit code. */
 	const char *runs;

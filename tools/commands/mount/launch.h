@@ -9,37 +9,40 @@
 #define LAUNCH_OPTIONS (10 * PATH_MAX)
 
 enum point_state {
-	POINT_EMPTY, /* nothing of Lokt is mounted there */
-	POINT_DEAD,  /* its daemon is gone */
+	POINT_EMPTY, /* no lokt mount is at the mount point */
+	POINT_DEAD,  /* a lokt mount is there, but its daemon is gone */
 	POINT_SERVING,
-	POINT_FAILING, /* it answers with another error */
+	/* A lokt mount is there, but reading it fails, and not because its daemon is gone. */
+	POINT_FAILING,
 };
 
 struct launch {
-	char point[PATH_MAX]; /* absolute */
+	char point[PATH_MAX]; /* the absolute path of the mount point */
 	const char *wanted;   /* the value of -o, or NULL */
 	enum point_state state;
-	int err;          /* of a failing mount */
-	bool allow_other; /* of the mount that is there */
-	char options
-		[LAUNCH_OPTIONS]; /* as -o takes them, with state= first; set by launch_prepare() */
-	bool known;               /* that has found them for a new mount */
+	int err;          /* the errno from accessing the existing mount, or 0 */
+	bool allow_other; /* true if the existing mount has the option allow_other */
+	/* The options for `loktfs -o`, separated by commas, with state= first. launch_prepare() sets them. */
+	char options[LAUNCH_OPTIONS];
+	bool known; /* true once launch_prepare() has settled the options for a new mount */
 };
 
-/* Looks at `path`, or at the mount that it lies in, and sets all members before `options` but `wanted`. */
+/* Finds out whether a lokt mount contains `path`, and whether that mount works. Sets the members `point`, `state`, `err`
+ * and `allow_other`. If there is no such mount, `path` becomes the mount point. */
 void launch_look(struct launch *launch, const char *path);
 
-/* Returns the server's pid for a mount that serves. Returns 0 if it is not visible. */
+/* Returns the pid of the loktfs server of the running mount at launch::point, or 0 if that process is not visible. */
 pid_t launch_server(const struct launch *launch);
 
-/* Sets launch::options. It clears a dead mount, and creates a missing mount point. A mount that serves keeps its options, and
- * must have the wanted ones. Returns an exit code, after a message unless it is CODE_OK. */
+/* Prepares to start loktfs: sets launch::options, unmounts a dead mount, and creates a missing mount point. If the mount
+ * is running already, it only reads that mount's options, and checks that they include those of -o. Returns CODE_OK, or
+ * another exit code after a message. */
 int launch_prepare(struct launch *launch);
 
-/* Runs loktfs with those options. Returns an exit code likewise. */
+/* Runs loktfs with launch::options. Returns CODE_OK, or CODE_ERROR if loktfs fails. */
 int launch_run(const struct launch *launch);
 
-/* Returns true if the list has the option of `len` bytes at `word`. */
+/* Returns true if the comma-separated `list` contains the mount option `word`, which is `len` bytes long. */
 bool options_have(const char *list, const char *word, size_t len);
 
 #endif

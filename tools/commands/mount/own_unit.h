@@ -11,9 +11,9 @@
 /* Returns true if this process runs inside a systemd user unit that `lokt mount` has written. It prints nothing. */
 bool own_unit_is_caller(void);
 
-/* Starts loktfs, either directly or through the user's systemd unit. The unit is used if the mount lies below /run/user,
- * if `boot` is set, or if the unit is already enabled for boot. Call launch_prepare() first. Returns CODE_OK, or another
- * exit code after a message. */
+/* Starts loktfs, either directly or through the user's systemd unit. The unit is used if the user's systemd runs without
+ * a login, and the mount lies below /run/user or is wanted at boot (by `boot`, or from before). Call launch_prepare()
+ * first. Returns CODE_OK, or another exit code after a message. */
 int own_unit_launch(struct launch *launch, bool boot);
 
 /* Returns true if the mount that the caller has just started at `point` will end when the user logs out, because the

@@ -8,7 +8,7 @@
 struct axis {
 	struct span {
 		int64_t from_ms, to_ms;
-	} spans[2 * RECENT_RUNS_SHOWN]; /* the busy periods, sorted and not overlapping */
+	} spans[2 * RECENT_RUNS_SHOWN]; /* the periods with a run, sorted and not overlapping */
 	size_t count;
 	int64_t unit_ms; /* the time that one column stands for */
 	bool shortened;  /* true if an idle period was cut down to one column */
@@ -20,7 +20,7 @@ struct span axis_span(const struct run *run);
 /* Chooses the finest scale at which `recent->shown` fits into `columns`. `recent->shown` must not be empty. */
 void axis_fit(struct axis *axis, const struct recent_runs *recent, int columns);
 
-/* Returns the column of a time, counting from 0. The time must lie within one of the axis's busy periods. */
+/* Returns the timeline's screen column for the time `ms`, counting from 0. `ms` must lie within one of axis::spans. */
 int axis_column(const struct axis *axis, int64_t ms);
 
 #endif

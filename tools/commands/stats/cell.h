@@ -1,4 +1,4 @@
-/* Formats and prints short ASCII texts for the narrow columns of `lokt stats`. */
+/* Formats and prints short texts for the narrow columns of `lokt stats`. */
 #ifndef TOOLS_STATS_CELL_H
 #define TOOLS_STATS_CELL_H
 
@@ -6,15 +6,17 @@
 
 #include "run.h"
 
-#define CELL_TEXT 32 /* room for cell_duration() */
+#define CELL_TEXT 32 /* the buffer size for cell_duration() */
 
-/* Writes a duration in four characters, rounded down: "12ms", "0.3s", "41s", "1.5h", "3d". A negative one is "-". */
+/* Formats a duration in at most four characters, rounded down: "12ms", "0.3s", "41s", "2.5h", "3.0d". Writes "-" if `ms`
+ * is negative. */
 void cell_duration(char out[CELL_TEXT], int64_t ms);
 
-/* Prints a clean text in exactly `width` columns. A '~' marks where it is cut. */
+/* Prints `text`, padded or cut to exactly `width` columns. A '~' marks a cut. The text must be safe to print. */
 void cell_print(const char *text, int width);
 
-/* Prints a clean text about how `run` ended, in at most `width` columns, and ends the line. A failure is red on a terminal. */
+/* Prints `text` as the last cell of a line, cut to `width` columns, and then a newline. On a terminal the text is red if
+ * `run` has failed. The text must be safe to print. */
 void cell_print_last(const char *text, int width, const struct run *run);
 
 #endif

@@ -7,19 +7,20 @@
 #include "run.h"
 
 enum line_kind {
-	LINE_RUN,   /* it is about a hold, a refusal or a freeze */
-	LINE_OTHER, /* it has nothing to count */
-	LINE_LOSS,  /* it reports that stored lines were damaged or lost */
-	LINE_BAD,   /* it is no line of a log */
+	LINE_RUN,   /* the log line is about a hold, a refusal or a freeze */
+	LINE_OTHER, /* the log line is valid, but `lokt stats` has no use for it */
+	LINE_LOSS,  /* the log line reports that earlier lines were damaged or lost */
+	LINE_BAD,   /* the text is not a valid line of the audit log */
 };
 
 struct line {
 	uint64_t seq;
-	int64_t ts_ms;  /* since 1970 */
-	struct run run; /* of LINE_RUN: what this line alone says */
+	int64_t ts_ms; /* the log line's timestamp, in ms since 1970 */
+	/* For LINE_RUN: the hold, refusal or freeze, with only the facts that this log line gives. */
+	struct run run;
 };
 
-/* Reads `text`, a string of `len` bytes, into `line`. */
+/* Parses `text`, one line of the audit log with `len` bytes, into `line`. Returns what kind of line it is. */
 enum line_kind line_read(struct line *line, const char *text, size_t len);
 
 #endif

@@ -6,10 +6,12 @@
 
 #include "run.h"
 
-/* Receives a run at the lock `name`. A group is reported once for each of its names. */
+/* A callback that receives a hold, a wait or another event at the lock `name`. For a group of locks (a+b) it is called
+ * once for each lock. */
 typedef void present_visit(const char *name, const struct run *run, void *data);
 
-/* Calls `see` for each of them. `status` is from json_read(), and `now_ms` is its time. */
+/* Calls `see` for each freeze, holder and waiter in `status`, the parsed status.json. `now_ms` is the time of that
+ * status, in ms since 1970. */
 void present_each(const cJSON *status, int64_t now_ms, present_visit *see, void *data);
 
 #endif

@@ -11,21 +11,25 @@
 #define RECENT_RUNS_OPEN 8   /* the timeline shows up to this many holders and as many waiters */
 /* Most rows of the timeline. The last 2 are for a freeze of this lock and a freeze of @all. */
 #define RECENT_RUNS_SHOWN (RECENT_RUNS_ENDED + 2 * RECENT_RUNS_OPEN + 2)
-#define RECENT_RUNS_PENDING 512 /* most runs whose end has not yet been read from the log */
+/* The most runs that the timeline remembers while their end has not been read from the log. */
+#define RECENT_RUNS_PENDING 512
 
 struct recent_run {
 	int64_t asked_ms; /* when the run's wait began, corrected for backward steps of the clock */
-	uint64_t order;   /* position in reading order; breaks ties when sorting */
+	/* The order in which the run was read; it breaks ties when runs are sorted by time. */
+	uint64_t order;
 	struct run run;
 };
 
-/* A zeroed struct is empty and ready for use. */
+/* The runs that are collected for one lock's timeline. Initialize it with zeros. */
 struct recent_runs {
 	struct recent_run ended[RECENT_RUNS_ENDED]; /* ring buffer of the last finished runs */
-	/* Runs whose end has not been read, unsorted. */
+	/* The runs whose end has not been read from the audit log, unsorted. */
 	struct recent_run pending[RECENT_RUNS_PENDING];
-	size_t nended, npending; /* runs ever added to `ended`; runs now in `pending` */
-	/* Number of consecutive refusals at the newest end of `ended`. A new refusal joins one with the same reason. */
+	/* `nended` counts all runs ever added to `ended`, and `npending` the runs now in `pending`. */
+	size_t nended, npending;
+	/* How many of the newest entries in `ended` are refusals. A new refusal is merged into one of these entries if it
+	 * has the same reason. */
 	size_t refusals;
 	uint64_t orders;
 	/* The last timestamp read, and the sum of all backward steps of the wall clock seen in the timestamps. */

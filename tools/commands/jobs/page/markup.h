@@ -24,8 +24,8 @@ extern const struct named_text markup_parts[];
  * may be NULL if the template has no placeholders. */
 void markup_put(struct markup *markup, const char *part, const struct named_text *slots);
 
-/* Prints an HTML template like markup_put(), but takes each placeholder and its text as an argument: MARKUP(markup,
- * "notice", {"text", why}). */
+/* Prints an HTML template like markup_put(), but takes each placeholder and its text as an argument:
+ * MARKUP(markup, "notice", {"text", why}). */
 #define MARKUP(markup, part, ...)                                                                  \
 	markup_put(markup, part, (const struct named_text[]){__VA_ARGS__, {NULL, NULL}})
 
