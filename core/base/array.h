@@ -26,7 +26,7 @@
 		 (array)->count + (more), sizeof(*(array)->at)),                                   \
 		!(array)->failed)
 
-/* Appends an item, or sets `failed`. */
+/* Appends `item` to an array. If there is no memory, sets the array's flag `failed` instead. */
 #define array_add(array, item)                                                                     \
 	((array)->count < (array)->room / sizeof(*(array)->at) || array_reserve(array, 1)          \
 			? (void)((array)->at[(array)->count++] = (item))                           \
@@ -41,7 +41,8 @@
 /* Frees the items, and leaves an empty array. */
 #define array_finish(array) (free((array)->at), (void)memset(array, 0, sizeof(*(array))))
 
-/* Does the work of array_reserve(). Returns the new address of the items. */
+/* Implements array_reserve(): grows the allocation `at` to hold `count` items of `size` bytes. Returns its new
+ * address. */
 static inline void *array_grow(void *at, size_t *room, bool *failed, size_t count, size_t size)
 {
 	struct text bytes = {

@@ -8,44 +8,50 @@
 
 #define MOUNT_TYPE "fuse.loktfs"
 
-/* A line of proc_pid_mountinfo(5). */
+/* One mount, as a line of /proc/PID/mountinfo describes it. */
 struct mount_line {
 	long long number;
-	char device[32]; /* "0:53"; a bind mount has the device of its origin */
+	/* Major and minor device number, such as "0:53". A bind mount has the same device as its source. */
+	char device[32];
 	char point[PATH_MAX];
-	char root[PATH_MAX]; /* the folder of the file system that is mounted there */
+	/* The folder within the file system that appears at the mount point, usually "/". */
+	char root[PATH_MAX];
 	char type[64];
-	uint32_t owner;   /* the user who mounted it; 0 if it is not a FUSE mount */
-	bool allow_other; /* other users may use it */
-	bool receives;    /* mounts below it in another namespace show here too */
+	uint32_t owner;   /* uid of the user who mounted a FUSE file system; 0 for other types */
+	bool allow_other; /* true if the FUSE option allow_other admits other users */
+	/* True if mounts that another mount namespace makes below this one also appear here (mount propagation). */
+	bool receives;
 };
 
-/* Returns false if the line is malformed. */
+/* Parses a line of /proc/PID/mountinfo into `mount`. Returns false if the line is malformed. */
 bool mount_line_parse(const char *line, struct mount_line *mount);
 
-/* The contents of proc_pid_stat(5). */
+/* A process, as /proc/PID/stat describes it. */
 struct stat_line {
-	char state; /* 'T' when it is stopped */
+	char state; /* the letter of the process's state, such as 'T' for stopped */
 	int32_t parent, threads;
 	uint64_t flags;
-	uint64_t start_ns; /* CLOCK_BOOTTIME */
-	int exit_code;     /* 0 also if that is not shown to us */
-	char name[16];     /* of its program */
-	bool narrow;       /* it runs a 32-bit program; false too if that is not shown to us */
+	uint64_t start_ns; /* when the process started, on CLOCK_BOOTTIME */
+	int exit_code;     /* exit status as from waitpid(2); 0 if the kernel hides it */
+	char name[16];     /* name of the process's program */
+	bool narrow;       /* true if the process is known to run a 32-bit program */
 };
 
-/* `hertz` is sysconf(_SC_CLK_TCK). Returns false if the text is malformed. */
+/* Parses the text of /proc/PID/stat into `stat`. `hertz` is sysconf(_SC_CLK_TCK). Returns false if the text is
+ * malformed. */
 bool stat_line_parse(const char *text, long hertz, struct stat_line *stat);
 
-/* Writes the path that the name of a unit's instance stands for, as systemd-escape --unescape --path does. `path` needs
- * one byte more than the name. */
+/* Converts the instance name of a systemd unit to a path, as `systemd-escape --unescape --path` does. `path` must be
+ * one byte larger than `instance`. */
 void instance_unescape(char *path, const char *instance);
 
-/* Does the reverse for an absolute path without empty parts. Returns false if the name would exceed INSTANCE_MAX bytes. */
+/* instance_escape() converts a path to the instance name of a systemd unit. The path must be absolute, and have no
+ * empty components. Returns false if the name would exceed INSTANCE_MAX bytes. */
 #define INSTANCE_MAX 200
 bool instance_escape(char instance[INSTANCE_MAX + 1], const char *path);
 
-/* Returns true if f_type of statfs(2) names a file system that several machines mount. FUSE does not tell. */
+/* Returns true if `magic`, the f_type of statfs(2), belongs to a network or cluster file system such as NFS. Returns
+ * false for FUSE, which may be either local or remote. */
 bool magic_is_remote(uint32_t magic);
 
 #endif

@@ -6,13 +6,15 @@
 #include <stdio.h>
 #include <string.h>
 
-/* A symbolic link in the state directory, to "WORD:TOKEN". A link needs no space on a full disk. */
+/* The name of a symbolic link in the state directory which records that the audit log was lost. Its target is
+ * "WORD:TOKEN", see loss_parse(). Unlike a file, a link needs no space on a full disk. */
 #define LOSS_NOTE "lost"
-#define LOSS_TEXT 40 /* room for its target */
+#define LOSS_TEXT 40 /* buffer size for the target of the link LOSS_NOTE */
 
 enum loss { LOSS_NONE, LOSS_MISSING, LOSS_EMPTY, LOSS_OUTDATED, LOSS_REPLACED, LOSSES };
 
-/* The word in the note, and the detail of the log's token-jump. */
+/* Returns the keyword for the way in which the audit log was lost. The link LOSS_NOTE and the log line "token-jump"
+ * contain it. */
 static inline const char *loss_word(enum loss loss)
 {
 	static const char *const words[LOSSES] = {
@@ -21,7 +23,7 @@ static inline const char *loss_word(enum loss loss)
 	return words[loss];
 }
 
-/* Completes "the state directory ...". */
+/* Returns how the audit log was lost, as words that complete the sentence "the state directory ...". */
 static inline const char *loss_cause(enum loss loss)
 {
 	static const char *const causes[LOSSES] = {
@@ -30,7 +32,7 @@ static inline const char *loss_cause(enum loss loss)
 	return causes[loss];
 }
 
-/* What the operator should do about it. */
+/* Returns advice for the operator after the audit log was lost in this way. */
 static inline const char *loss_advice(enum loss loss)
 {
 	if (loss == LOSS_OUTDATED)
@@ -40,7 +42,8 @@ static inline const char *loss_advice(enum loss loss)
 	return "check that its disk is mounted, and that it outlasts reboots and containers";
 }
 
-/* Reads the target of the note. `token` is the least that may be granted. Returns LOSS_NONE for any other text. */
+/* Parses "WORD:TOKEN", the target of the link LOSS_NOTE. Returns how the audit log was lost, and sets `*token` to the
+ * lowest token that may still be granted. Returns LOSS_NONE if the text is invalid. */
 static inline enum loss loss_parse(const char *text, uint64_t *token)
 {
 	char word[LOSS_TEXT];

@@ -8,28 +8,30 @@
 #include <stdint.h>
 
 #define WORD_PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
-#define WORD_QUOTED (4 * PATH_MAX + 4) /* room for word_quote() */
-#define WORD_MAX 32                    /* letters of a word for word_distance() */
+#define WORD_QUOTED (4 * PATH_MAX + 4) /* buffer size for the result of word_quote() */
+#define WORD_MAX 32                    /* the longest word that word_distance() accepts */
 
-/* Returns true for a code point beyond ASCII that is no control, no line end and no override of the direction. */
+/* Returns true if `code` is a non-ASCII code point that is safe to print. Control characters, line separators and
+ * overrides of the text direction are unsafe. */
 bool letter_is_safe(int32_t code);
 
-/* Returns the length of such a character at `c`, or else 0. With `narrow` nothing from U+2000 to U+207F counts, as in
- * version 0.2.0. */
+/* Returns the length in bytes of the UTF-8 character at `c`, or 0 if letter_is_safe() rejects it. If `narrow` is true,
+ * also rejects U+2000 to U+207F, as version 0.2.0 did. */
 size_t letter_len(const unsigned char *c, bool narrow);
 
-/* Returns true if `text` has only such characters and printable ASCII. */
+/* Returns true if `text` has only printable ASCII, and characters that letter_is_safe() accepts. */
 bool word_is_printable(const char *text);
 
-/* Writes up to PATH_MAX bytes of `text` as one word of the shell that is safe to print. Returns `word`. */
+/* Quotes `text` as one shell word that is safe to print, and stores it in `word`. Reads at most PATH_MAX bytes. Returns
+ * `word`. */
 const char *word_quote(char word[WORD_QUOTED], const char *text);
 
-/* Returns how many letters must be inserted, removed, replaced or swapped with the next to make the lower-case word `b`
- * of `a[0..rows)`, which may have capitals. */
+/* Returns the edit distance between `a[0..rows)` and `b`: the number of insertions, deletions, replacements and swaps
+ * of adjacent letters. `b` must be in lower case, while `a` may have capitals. */
 unsigned word_distance(const char *a, size_t rows, const char *b);
 
-/* Whether `word` is spelt like `typed`, and more so than the word that set `*distance`; then it sets that.
- * Begin with UINT_MAX. */
+/* Returns true if `typed` may be a typo for `word`, and their edit distance is below `*distance`. Then lowers
+ * `*distance` to that value. To find the best of several words, start with a `*distance` of UINT_MAX. */
 bool word_closer(const char *typed, const char *word, unsigned *distance);
 
 #endif

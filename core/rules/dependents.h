@@ -8,12 +8,13 @@
 
 #include <stdbool.h>
 
-#define DEPTH_MAX 32 /* waiters in a cycle */
+#define DEPTH_MAX 32 /* the most waiters in a deadlock that can be detected */
 
 struct engine;
 struct kept;
 
-/* Returns false if the waiter of `origin` cannot be waiting for one of those holds, not even through other waiters. */
+/* Returns false if the waiter `origin->claim` is certainly not waiting for its own process, even through other waiters.
+ * `origin` lists that process's holds. A result of true means that the full search for a deadlock must decide. */
 bool dependents_include_self(struct engine *engine, const struct kept *origin);
 
 #endif

@@ -21,10 +21,12 @@ enum err hold_extend(
 void hold_trim(
 	struct engine *engine, struct claim *hold, const struct event *event, struct effects *fx);
 
-/* Finds the hold whose last gain came from request `id`, if any, and marks that hold for gain_return(). */
+/* Marks the hold to which the withdrawn request `id` has added bytes, so that gain_return() undoes that. Does nothing
+ * if the hold's ranges have changed since. */
 void gain_withdraw(struct engine *engine, uint64_t id);
 
-/* Undoes the gain that gain_withdraw() has marked. If `fx` has no room for more effects, the next call continues. */
+/* Restores the byte ranges of the hold that gain_withdraw() has marked, by taking back what the withdrawn request had
+ * locked. If `fx` runs out of room, the next call continues. */
 void gain_return(struct engine *engine, struct effects *fx);
 
 #endif

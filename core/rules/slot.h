@@ -10,14 +10,16 @@ struct claim;
 struct engine;
 struct record;
 
-/* Gives a claim that is about to be granted the lowest free numbers at each of its names. Claims without slots get none, and
- * neither do those under version 1 of the rules or those that slot_list_length() has no room for. */
+/* Gives a claim that is about to be granted the lowest free slot numbers in each of its pools. A claim gets no numbers
+ * if it is not for a pool, if it would need more than SLOT_LIST_MAX, or under rules version 1. */
 void slots_assign(const struct engine *engine, struct claim *claim);
 
-/* Finds the `take` numbers that a grant of this name would get now. If too few are free, they go on beyond the pool's size. */
+/* Stores in `numbers` the `take` slot numbers that a grant of the pool `name` would get now. If too few slots are free,
+ * the last numbers lie beyond the pool's size. */
 void slots_next(const struct engine *engine, const char *name, uint32_t take, uint32_t *numbers);
 
-/* Gives a claim the numbers in its record. Returns false if they are out of range, out of order or taken. */
+/* Gives a restored hold the slot numbers in its log record. Returns false if they are out of range, out of order or
+ * already taken. */
 bool slots_restore(struct claim *claim, const struct record *record);
 
 #endif

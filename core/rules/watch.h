@@ -32,8 +32,8 @@ void trouble_import(struct job *job, const struct record *record);
 /* Sets a job's `overdue=`, so that the job is overdue after `overdue_ms` without a success. */
 void watch_set(struct engine *engine, struct job *job, uint64_t overdue_ms, int64_t now_ms);
 
-/* Applies a RECORD_DENY. For each watched job that was denied its lock, saves the time and the reason in the job's
- * record. */
+/* Applies a RECORD_DENY: saves the time and the reason in the record of each watched job that was kept from starting.
+ * Ignores a denial that a cooldown has caused. */
 void refusal_note(struct engine *engine, const struct record *denial);
 
 /* Extends the deadlines of watched jobs when a freeze ends (RECORD_THAW or RECORD_UNFREEZE). A job whose deadline passed

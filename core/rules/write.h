@@ -14,33 +14,39 @@ struct node;
 struct record;
 struct text;
 
-/* The attributes that a RECORD_CHANGE sets. A cluster's log has these values. */
+/* Flags that say which of a file's attributes a request sets. The cluster's log stores these values, so they must never
+ * change. */
 enum { GIVEN_MODE = 1, GIVEN_UID = 2, GIVEN_GID = 4, GIVEN_ATIME = 8, GIVEN_MTIME = 16 };
 
-/* Fills in the attributes that are not `given`. A new owner or group clears the set-ID bits. */
+/* Completes `change` with the file's current value of each attribute whose GIVEN_ flag is not in `given`. If the file's
+ * owner or Unix group is given but its mode is not, clears the setuid and setgid bits. */
 void write_keep(const struct node *node, unsigned given, struct change *change);
 
-/* Returns true if a write by this user clears set-ID bits. `change` is then the RECORD_CHANGE that comes before the write. */
+/* Returns true if a write by the user `uid` must clear the file's setuid or setgid bit. Then fills in `change`, which
+ * the caller must apply before the write. */
 bool write_tames(const struct node *node, uint32_t uid, struct change *change);
 
-/* Returns where a write of `len` bytes begins, and the size of the file after it. A truncation has no bytes, and `offset` is
- * the new size. */
+/* The result of write_span(): the offset at which a write of `len` bytes begins, and the file's size after the write.
+ * For a truncation, pass a `len` of 0 and the new size as `offset`. */
 struct span {
 	uint64_t from, size;
 };
 struct span write_span(
 	const struct node *node, bool appends, bool truncates, uint64_t offset, uint64_t len);
 
-/* Counts an EVENT_WRITE. It is logged within a second. */
+/* Applies and answers an EVENT_WRITE: updates the file's size and times. The log line follows within a second. */
 void write_note(struct engine *engine, const struct event *event, struct effects *fx);
 
-/* Logs the writes that are due at `now_ns`, as long as there is room in `fx`. NEVER: logs all of them. */
+/* Adds a log record to `fx` for each file whose writes are due to be logged at `now_ns`, until `fx` is full. A `now_ns`
+ * of NEVER logs all pending writes. */
 void writes_log(struct engine *engine, uint64_t now_ns, struct effects *fx);
 
-/* Puts back the writes of a line that could not be logged. They get another line in a second. */
+/* Marks the writes in `record` as unlogged again, because that line could not be written. They are logged a second
+ * later. */
 void write_undo(struct engine *engine, const struct record *record);
 
-/* Save the writes that are not logged yet, see PART_WRITE, and restore one part. Restoring returns OK or ERR_CORRUPT. */
+/* writes_write() saves which files have writes that are not logged yet, as one PART_WRITE for each file.
+ * write_restore() restores one such part, and returns OK or ERR_CORRUPT. */
 void writes_write(const struct engine *engine, struct text *text);
 int write_restore(struct engine *engine, const struct record *part);
 

@@ -1,5 +1,5 @@
 /* Looks up declarations, and the rights that they give. A declaration is a file in declared/. Its name consists of a
- * lock's name and fixed options for that lock, such as `slots=`. Its write permission bits say who may take the lock.
+ * lock's name or `PREFIX*`, and of fixed options such as `slots=`. Its write permission bits say who may take the lock.
  *
  * The engine does not know who is in a Unix group. The requester's host looks up the one group that matters, and puts the
  * result into actor::group. */

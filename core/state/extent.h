@@ -18,15 +18,16 @@ struct extent {
 	/* The byte ranges that the hold has locked. The set is empty until the lock is granted. The set is also empty
 	 * after extent_undo() if the batch unlocked all the ranges that the hold had before its conversion. */
 	struct range_set ranges;
-	struct range_set fallback; /* the ranges to restore if the batch is undone */
+	/* The ranges to restore if the current batch of events cannot be logged. */
+	struct range_set fallback;
 	/* Link in the list engine::converted, while the hold has a fallback. */
 	struct list converted;
 	/* While the claim waits: link in the list of waiters that the same held range blocks, see index_block(). */
 	struct list blocked;
-	/* The bytes that the last conversion newly locked or made exclusive, kept to undo a withdrawn request. Each
+	/* The bytes that the last request newly locked or made exclusive, kept in case that request is withdrawn. Each
 	 * range's mode encodes the earlier state: MODE_SHARED means shared, and MODE_EXCLUSIVE means not locked. */
 	struct range_set gain;
-	uint64_t gained_by; /* id of the request that made that conversion */
+	uint64_t gained_by; /* id of the request that locked the bytes in `gain` */
 	uint64_t *handles;  /* heap array of the hold's open files, except locker::handle */
 	uint32_t n_handles, fallback_handles;
 	uint32_t extra; /* ranges and open files beyond the first; counts towards LIMIT_HOLDS */
@@ -37,7 +38,8 @@ struct range_change {
 	struct range range;
 	bool locks;      /* true to lock the range, false to unlock the range */
 	uint64_t handle; /* an open file to add to the hold, or 0 for none */
-	bool final; /* true for a log replay or a withdrawal: ignores limits, cannot be undone */
+	/* True if the change ignores limits and cannot be undone, as in a log replay or a withdrawal. */
+	bool final;
 };
 
 /* extent_init() prepares the empty extent of a new claim on a file. extent_grant() stores the requested range when the
@@ -63,10 +65,10 @@ bool extent_differs(const struct claim *hold, const struct range_change *change)
 enum err extent_change_ranges(
 	struct engine *engine, struct claim *hold, const struct range_change *change);
 
-/* Restores the hold's fallback ranges, which undoes the hold's conversions in the current batch. */
+/* Undoes the locks that the current batch of events has added to `hold`, by restoring extent::fallback. */
 void extent_undo(struct engine *engine, struct claim *hold);
 
-/* Frees the fallback ranges of all holds. Call this once the batch can no longer be undone. */
+/* Frees extent::fallback of all holds. Call this once the current batch of events can no longer be undone. */
 void extents_commit(struct engine *engine);
 
 #endif

@@ -29,8 +29,8 @@ enum index_key {
 	INDEX_KEYS
 };
 
-/* Compute the `key` argument of index_after(). Different inputs may give the same key.
- * For owner_key(), the owner of a flock(2) lock is the open file. The owner of an fcntl(2) lock is locker::owner. */
+/* Each of these computes a `key` for index_after(). Different inputs may give the same key. For owner_key(), the owner
+ * of a flock(2) lock is the open file, and the owner of an fcntl(2) lock is locker::owner. */
 uint64_t process_key(struct process_id process);
 uint64_t label_key(const char *label);
 uint64_t owner_key(uint32_t host, enum hold_kind kind, const struct locker *locker);
@@ -61,7 +61,8 @@ struct claim *index_clash(const struct lock *lock, const struct clash *clash);
 void index_block(struct claim *waiter, const struct clash *clash);
 void index_unblock(struct claim *waiter);
 
-/* Return true if index_block() has attached this waiter, or every waiter of the lock, to a blocking range. */
+/* claim_is_blocked() returns true if index_block() has attached the waiter to a range that blocks it. lock_is_blocked()
+ * returns true if that is so for every waiter of the lock. */
 bool claim_is_blocked(const struct claim *waiter);
 bool lock_is_blocked(const struct lock *lock);
 

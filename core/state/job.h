@@ -56,7 +56,7 @@ struct jobs {
 	/* The jobs that have no `overdue=`, in the order of their last runs. */
 	struct list unwatched;
 	uint32_t watches;
-	/* Number of log lines that have made a watched job unhealthy. See engine_alarms(). */
+	/* Number of failed runs of watched jobs so far. See engine_alarms(). */
 	uint64_t alarms;
 	/* The record that job_reserve() has allocated in advance, or NULL; freed with the table. */
 	struct job *spare;

@@ -39,7 +39,8 @@ struct obstacle {
 	uint64_t token;        /* for OBSTACLE_HOLD and OBSTACLE_COOLDOWN: the token of the grant */
 	int64_t until_wall_ms; /* when a freeze or a cooldown ends, in ms since 1970 */
 	int64_t since_wall_ms; /* when a cooldown's last run began, in ms since 1970 */
-	/* The name of the lock that is not available; FREEZE_ALL if every name is frozen. */
+	/* The name that is in the way. For a freeze or a declaration it may be `PREFIX*`, and for a freeze
+	 * FREEZE_ALL. */
 	char name[NAME_MAX_LEN + 1];
 	char owner[OWNER_MAX + 1];
 	char label[OWNER_MAX + 1]; /* for OBSTACLE_FREEZE: the freeze label, or "" */

@@ -48,8 +48,8 @@ struct cluster_config {
 	/* True if `settings` also replace the settings of a cluster that already exists. */
 	bool imposes;
 	bool keeps_history; /* true if this host must never compact etcd's old revisions */
-	/* True if this host never comes back. The files that it has created in run/ are then deleted after its last
-	 * session. */
+	/* True if this host is not expected to come back. The files that it has created in run/ are then deleted after
+	 * its last session. */
 	bool ephemeral;
 	/* Number and hash of the last line in this host's audit log. `seq` is 0 if the audit log is empty. */
 	struct chain_head logged;

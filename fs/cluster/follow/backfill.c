@@ -5,7 +5,7 @@
  * at a time. It applies them only once it has all, and only if they continue from this host's last batch. Entries never
  * change, so a compaction between two pages does no harm.
  *
- * After a load, the backfill starts at the etcd revision that the checkpoint names. A fault of etcd can shift the
+ * During a load, the backfill starts at the etcd revision that the checkpoint names. A fault of etcd can shift the
  * revisions of a server or a backup. So if that attempt fails, a second one searches for the checkpoint's last batch by
  * its hash. */
 #include "fs/cluster/follow/state.h"

@@ -5,19 +5,20 @@
 
 #include "fs/cluster/host/host.h"
 
-/* Reads the state from etcd anew, after `delay_ns`. The session continues if it can. */
+/* Starts loading the cluster's state from etcd, after `delay_ns`. This alone does not end the host's session. */
 void load_begin(struct cluster *cluster, uint64_t delay_ns);
 
 void follow_finish(struct cluster *cluster);
 
-/* Take a reply if it is for this folder, and send the calls that are due. */
+/* follow_receive() handles etcd's reply to a call that loads the state or reads new batches, and ignores other replies.
+ * follow_run() sends those calls when they are due. */
 void follow_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void follow_run(struct cluster *cluster);
 
-/* Notes that another call has just read the log's key, so no probe is needed for a while. */
+/* Postpones the next probe. Call this when a beat has just read the key "log", as a probe would. */
 void watch_hear(struct cluster *cluster);
 
-/* Returns true if a probe has had to be repeated. */
+/* Returns true if the current probe is still unanswered and has been sent more than once. */
 bool probe_is_late(const struct cluster *cluster);
 
 #endif

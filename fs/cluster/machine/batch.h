@@ -32,13 +32,13 @@ struct host_card {
 struct report {
 	uint32_t rules;   /* newest rules version that the sender supports */
 	uint64_t sent_ns; /* the sender's CLOCK_BOOTTIME when it built the batch */
-	uint64_t time_ns; /* the sender's estimate of the clock that all hosts share */
+	uint64_t time_ns; /* the sender's estimate of the cluster's time */
 	int64_t wall_ms;  /* the sender's wall clock */
 	uint64_t applied; /* number of batches that the sender has applied */
 	uint64_t history; /* combined hash of the applied batches, to detect diverging logs */
 	uint64_t seq, h;  /* number and hash of the last line in the sender's audit log */
-	/* The sender has answered every request that the first `settled` batches decided, so the hosts can forget those
-	 * results. */
+	/* Number of batches whose outcomes the sender has all passed on to its processes. The cluster can forget those
+	 * outcomes. */
 	uint64_t settled;
 	/* Hash of the last checkpoint that the sender computed. Another host checks its own copy against this hash before
 	 * storing it. */
@@ -61,7 +61,8 @@ enum batch_kind {
 	BATCH_LEAVE,  /* ends the sender's session */
 	BATCH_GONE,   /* ends the session of another host that has been silent for its TTL */
 	BATCH_ASK,    /* asks for a new checkpoint; sent by a host that cannot load the state */
-	BATCH_STORED, /* announces that a checkpoint is stored; has no sender (rules version 2) */
+	/* Announces that a checkpoint is stored in etcd. Has no sender, and exists since rules version 2. */
+	BATCH_STORED,
 };
 
 struct batch {

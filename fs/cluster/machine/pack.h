@@ -6,12 +6,12 @@
 #include "core/base/array.h"
 
 struct pack {
-	struct text *out;     /* where to write; NULL: it reads */
-	const char *at, *end; /* what is left to read */
-	bool bad;             /* the input is invalid; all further values are 0 */
+	struct text *out;     /* the buffer to encode into; NULL when decoding */
+	const char *at, *end; /* start and end of the input that is not decoded yet */
+	bool bad;             /* true after invalid input; all further values decode as 0 */
 };
 
-/* Bytes that lie elsewhere. */
+/* Points to `len` bytes that this struct does not own. */
 struct bytes {
 	const char *data;
 	size_t len;
@@ -23,24 +23,26 @@ static inline struct pack pack_reader(struct bytes bytes)
 		.at = bytes.data, .end = bytes.len ? bytes.data + bytes.len : bytes.data};
 }
 
-/* Returns true while there is valid input left. */
+/* Returns true if input is left to decode, and none has been invalid so far. */
 static inline bool pack_has_more(const struct pack *pack)
 {
 	return !pack->bad && pack->at != pack->end;
 }
 
-/* Writes `value` and returns it, or reads a number that is at most `max`. */
+/* Encodes or decodes a number, and returns it. When encoding, the number is `value`. When decoding, a number above
+ * `max` makes the input invalid. */
 uint64_t pack_number(struct pack *pack, uint64_t value, uint64_t max);
 
-/* The same for a variable of any integer type. */
+/* Encodes `variable`, which may have any integer type, or decodes a number into it. See pack_number(). */
 #define PACK_UP_TO(pack, variable, max)                                                            \
 	((variable) = (__typeof__(variable))pack_number(pack, (uint64_t)(variable), max))
 #define PACK(pack, variable) PACK_UP_TO(pack, variable, UINT64_MAX)
 
-/* Writes or reads bytes with their length. Bytes that were read lie in the input. */
+/* Encodes or decodes `bytes`, preceded by their length. After decoding, `bytes` points into the input. */
 void pack_bytes(struct pack *pack, struct bytes *bytes);
 
-/* Writes or reads a string that has `room` bytes with its NUL. */
+/* Encodes or decodes a string. `room` is the size of its buffer, and a string that does not fit makes the input
+ * invalid. */
 void pack_string(struct pack *pack, char *string, size_t room);
 
 #endif

@@ -62,9 +62,8 @@ struct rules {
 	 * request that names a freeze label ignores the freezes with that label. */
 	bool labels;
 
-	/* The following flag is true from version 6 of the protocol on. That version also changes the engine in two
-	 * ways. A job may report its result before its hold ends. A watched job that has failed stays unhealthy until
-	 * it succeeds or a user acknowledges the failure. */
+	/* The following flag is true from version 6 of the protocol on. core/state/settings.h lists what that version
+	 * changes in the lock engine. */
 	bool marks; /* true if a request for a lock may be marked as a run of `lokt guard` */
 };
 

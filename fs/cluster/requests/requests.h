@@ -15,8 +15,8 @@ enum outage { OUTAGE_NONE, OUTAGE_COMMITS, OUTAGE_ALL };
 /* propose.c */
 
 /* Implements cluster_propose(). Queues `proposal` for the cluster's log, and returns OK or the reason for refusing it.
- * During an `outage` of etcd, the request fails at once, unless it is willing to wait for a lock, is a renewal, or was
- * resent after a restart of the server. */
+ * During an `outage` of etcd, a request that needs a commit fails at once, unless it is willing to wait for a lock, is
+ * a renewal, or was resent after a restart of the server. */
 enum err tickets_propose(
 	struct cluster *cluster, const struct proposal *proposal, enum outage outage);
 
@@ -59,11 +59,11 @@ uint64_t tickets_settled(const struct cluster *cluster);
  * delayed: the grant of a lease, for example, until this host has confirmed it in a later batch. */
 void tickets_decide(struct cluster *cluster, const struct outcome *outcome);
 
-/* Fails the request with the ticket number `number` with `err`. Does nothing if there is no such ticket any more. */
+/* Fails the request of the ticket `number` with the error `err`. Does nothing if that ticket no longer exists. */
 void tickets_fail(struct cluster *cluster, uint64_t number, enum err err);
 
-/* Fails with `err` all unanswered requests that may wait for a lock. If `all` is true, also fails the other unanswered
- * proposals. */
+/* Fails this host's unanswered requests with `err`. If `all` is false, fails only those that are willing to wait for a
+ * lock. */
 void tickets_refuse(struct cluster *cluster, enum err err, bool all);
 
 /* Delivers delayed answers, fails the requests that have timed out, and gives up the holds that have expired or were

@@ -101,8 +101,8 @@ struct rivals {
 	/* The last time at which this host may have lost track of another mount's request with the option `latest`.
 	 * That happens when a load skips batches, and when one of `rows` is reused. */
 	uint64_t missed_ns;
-	/* True if rivals_run() has work to do, because this or another mount has made a request with the option
-	 * `latest` since it last ran. */
+	/* True if the local requests with the option `latest` must be checked again, because there is a new one or this
+	 * struct has changed. rivals_run() does that check. */
 	bool due;
 };
 
@@ -147,9 +147,9 @@ void ticket_set_state(struct cluster *cluster, struct ticket *ticket, enum ticke
  * queued, it is sent all the same. */
 void ticket_silence(struct cluster *cluster, struct ticket *ticket);
 
-/* Fails the ticket's request with `err`, without waiting for its outcome. An unlock or a clock tick is answered with OK
- * instead. If the request was already sent, and is for a lease or may wait for a lock, also proposes to withdraw it.
- * The caller must not use the ticket again. */
+/* Answers the ticket's request with `err` now, without waiting for its outcome. An EVENT_UNLOCK or an EVENT_TICK gets
+ * OK instead. Also cancels a lease request or a waiter that was already sent to etcd, by queuing an EVENT_WITHDRAW. The
+ * caller must not use the ticket again. */
 void ticket_abort(struct cluster *cluster, struct ticket *ticket, enum err err);
 
 /* Answers the request of a DECIDED ticket with its outcome. The ticket then becomes HOLDING or is freed. */

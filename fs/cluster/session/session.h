@@ -9,17 +9,19 @@
 void committer_init(struct cluster *cluster);
 void committer_finish(struct cluster *cluster);
 
-/* Give the session up, with all holds. `why` is for the operator, or NULL. After own_end() the host never joins again. */
+/* Both give up this host's session, and with it all holds. After own_lose() the host joins again, and after own_end()
+ * it never does. `why` is the reason to log for the operator, or NULL. */
 void own_lose(struct cluster *cluster, const char *why);
 void own_end(struct cluster *cluster);
 
-/* Gives the session up if its deadline has passed. */
+/* Gives up this host's session if its deadline has passed. */
 void own_expire(struct cluster *cluster);
 
-/* Takes in what the machine says about the session, after a batch or a load. */
+/* Checks in the machine whether this host's session has begun, was extended or has ended, and acts on that. Call this
+ * after each batch and after a load. */
 void own_update(struct cluster *cluster);
 
-/* Advances the phase. */
+/* Moves this host to its next phase (enum phase), such as from joined to serving, if it is ready. */
 void own_run(struct cluster *cluster);
 
 /* Returns how many sessions this server has lost. */
@@ -27,55 +29,64 @@ uint64_t own_losses(const struct cluster *cluster);
 
 /* join.c */
 
-/* Keep this host from joining until a TTL after its next load, and note the end of a load. */
+/* join_bar() keeps this host from joining until a TTL after it has next loaded the state. join_loaded() starts that
+ * TTL, and must be called after each load. */
 void join_bar(struct cluster *cluster);
 void join_loaded(struct cluster *cluster);
 
-/* Return true while the next join waits until etcd answers a read, and note such an answer. */
+/* join_needs_probe() returns true if this host must not join until etcd has answered a probe. join_probed() records
+ * that etcd has answered. */
 bool join_needs_probe(const struct cluster *cluster);
 void join_probed(struct cluster *cluster);
 
 /* commit.c */
 
-/* The batch that this host sent last. */
+/* The progress of the last batch that this host has sent to etcd. */
 struct commit_progress {
-	size_t len; /* its bytes; 0: it has come back on the watch */
+	/* The batch's size in bytes, or 0 once this host has seen it committed. */
+	size_t len;
 	uint64_t sent_ns;
-	uint64_t waited_ns; /* between its repeats; 0 once etcd has replied */
+	/* Total time that the host has waited before resending the batch, or 0 once etcd has replied. */
+	uint64_t waited_ns;
 };
 
 struct commit_progress commit_progress(const struct cluster *cluster);
 
-/* Puts off the repeat of that batch, since the reply may be queued behind other data. */
+/* Postpones resending the batch in flight, since etcd's reply may be queued behind other data. */
 void commit_defer(struct cluster *cluster);
 
-/* Sends and repeats batches and beats. Returns false if a beat has found another log, so that the host must load again. */
+/* Sends or resends the batches and beats that are due. Returns false if a beat shows that etcd's batches differ from
+ * those that this host has applied. The host must then load the state again. */
 bool commit_run(struct cluster *cluster);
 
-/* Takes a reply if it is for this folder. Returns true if that was a beat which has read the log's key. */
+/* Handles etcd's reply to a batch, a beat or a beat scan, and ignores other replies. Returns true for a successful
+ * beat, which has also read the key "log". */
 bool commit_receive(struct cluster *cluster, const struct etcd_reply *reply);
 
-/* Takes in a batch that was just applied, before own_update(). */
+/* Records the beat scan in `batch`, if any, and schedules this host's answer if `batch` is a join. Call this after
+ * applying the batch, and before own_update(). */
 void commit_note(struct cluster *cluster, const struct batch *batch);
 
-/* Drops the beat and the read of the others' beats, since the host loads again. */
+/* Cancels this host's pending beat and its beat scan. Call this when a load of the state begins. */
 void commit_pause(struct cluster *cluster);
 
-/* Returns true if this folder waits for a batch on the watch. */
+/* Returns true if this host expects a batch from etcd: its own, one that ends a silent host's session, or one that its
+ * last beat has shown to exist. */
 bool commit_expects(const struct cluster *cluster);
 
 /* Returns true if a batch or a beat that was sent before `since_ns` is still on its way. */
 bool commit_is_older(const struct cluster *cluster, uint64_t since_ns);
 
-/* Returns true if this host has tried in vain to commit, or to load, for as long as a request would wait. */
+/* Returns true if this host's attempts to commit, or to load the state, have failed for CLUSTER_PATIENCE_MS. */
 bool commit_is_stuck(const struct cluster *cluster);
 
-/* Returns true if a proposal without a request is on its way. */
+/* Returns true if this host is sending a proposal for which no process expects an answer, such as a close. */
 bool commit_is_silent(const struct cluster *cluster);
 
 /* load_beat.c */
 
-/* Send the beats of a new server that is still loading, and take a reply if it is for one of them. */
+/* load_beat_run() sends the beats that keep the session alive while a restarted server loads the state.
+ * load_beat_receive() handles etcd's reply to such a beat, and ignores other replies. */
 void load_beat_run(struct cluster *cluster);
 void load_beat_receive(struct cluster *cluster, const struct etcd_reply *reply);
 
@@ -87,7 +98,7 @@ struct beat session_beat(const struct session *session);
 
 /* beat.c */
 
-/* Returns when this server sent the last beat that has counted, or 0. */
+/* Returns when this server sent the last beat that extended its session, on CLOCK_BOOTTIME, or 0. */
 uint64_t beat_counted_ns(const struct cluster *cluster);
 
 #endif

@@ -31,7 +31,7 @@ struct writer {
 	uint64_t span;
 	bool delta, compacts, confirmed;
 
-	/* The fields below are kept from one checkpoint to the next. */
+	/* The remaining members keep their values from one checkpoint to the next. */
 	uint64_t computed; /* hash of the last checkpoint computed here, for other hosts to check */
 	size_t part_size;
 	/* True if this host has found etcd's newest checkpoint corrupt, and has yet to ask the cluster for a full new one. */
@@ -61,7 +61,8 @@ struct compaction {
 	/* The revision up to which the next compaction may go, or 0 if none is planned. The host notes etcd's revision a few
 	 * seconds in advance, so that other programs that use etcd can still watch from a revision they have just read. */
 	int64_t noted;
-	int64_t floor; /* revision to compact up to now; 0 while the pointers are being read */
+	/* The revision up to which to compact now, or 0 while the host reads the clusters' checkpoint pointers. */
+	int64_t floor;
 	uint64_t kept; /* oldest revision whose history some cluster needs; 0 if none does */
 	char keeper[CLUSTER_NAME_MAX + 1]; /* the cluster that needs the oldest history */
 };
@@ -77,8 +78,10 @@ struct quota {
 struct migration {
 	/* Batch number of the newest checkpoint in etcd when this host last loaded the cluster's state. */
 	uint64_t covered;
-	uint64_t history_needed; /* last batch that may be only in the history, or 0 if none */
-	uint64_t last_bare;      /* number of the last batch seen without a key of its own */
+	/* Number of the last batch that may exist only as an old revision in etcd, or 0 if there is none. */
+	uint64_t history_needed;
+	/* Number of the last applied batch that has no entry (an etcd key of its own). */
+	uint64_t last_bare;
 };
 
 struct upkeep {
