@@ -23,8 +23,8 @@ struct standing {
 	/* True while a restarted server loads the cluster's state, unless etcd seems to be down. */
 	bool reloading;
 	bool serving; /* true if the host can log grants, and so can grant locks */
-	/* True while this host has sent an event that the engine has not applied yet and that no process waits for,
-	 * such as a close. */
+	/* True while the engine may still show a lock that a local process has released, for example because the close
+	 * is not committed yet. See cluster_lags(). */
 	bool lags;
 	bool joining; /* the host has no session, and is trying to get one */
 	bool stalled; /* the host has a session, but a commit is overdue */

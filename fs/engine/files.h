@@ -11,72 +11,79 @@
 
 /* A request of the kernel that changes a file. */
 struct file_request {
-	/* Replies with `error` if that is an errno, else according to `err`. */
+	/* Sends the reply. `error` is an errno; if it is 0, the engine's answer in `err` decides. */
 	void (*done)(struct file_request *request, int error);
-	enum err err;        /* the engine's answer */
-	uint64_t number;     /* of the file that was changed or created */
-	uint64_t unique;     /* the kernel's number for the request */
-	bool resent;         /* the previous server may have done it */
-	struct carry *carry; /* keeps writes that are not logged yet for the next server */
+	enum err err;    /* the engine's answer */
+	uint64_t number; /* the node::number of the changed or created file */
+	uint64_t unique; /* the FUSE id of the request */
+	bool resent;     /* true if the previous server may have carried out this request */
+	/* Where writes that are not logged yet are noted for the next server. */
+	struct carry *carry;
 };
 
-/* Where the contents of files are stored, and how a change gets there. */
+/* The operations that read and change the contents of files. A single host, a cluster and removed files each have their
+ * own. */
 struct file_backend {
-	/* A change waits for a commit. The answer to proposal::event completes its request, after `edit` has returned. */
+	/* True if each change waits for a commit in etcd. Its request is then completed after edit() has returned, by
+	 * the answer to proposal::event. */
 	bool waits;
-	/* The engine of a new server may be older or newer than the files that are open. */
+	/* True if a restarted server's engine may be out of step with its open files: it may not have them yet, or not
+	 * any more. */
 	bool lags;
 	/* Reads the contents of a file, or the target of a link into PATH_MAX bytes. Returns the number of bytes, or -1. */
 	ssize_t (*read)(struct host *host, const struct node *node, char *data, size_t len,
 		uint64_t offset);
-	/* Makes an EVENT_CHANGE or EVENT_WRITE. Calls file_request::done at once, unless the backend `waits`. */
+	/* Carries out the EVENT_CHANGE or EVENT_WRITE in `proposal`. Calls file_request::done before it returns, unless
+	 * `waits` is set. */
 	void (*edit)(struct host *host, struct proposal *proposal, struct file_request *request);
 
-	/* The rest is NULL if the log has the contents too. */
+	/* `sync` and `drop` are NULL in a cluster, whose log has the contents too, and for removed files. */
 
-	/* Makes a file and all names survive a power failure. `node` may be NULL. Returns 0 or an errno. */
+	/* Syncs the contents of `node`, unless that is NULL, and then the log, which has the names of all files.
+	 * Returns 0 or an errno. */
 	int (*sync)(struct host *host, const struct node *node);
-	/* Ends a file if it has no name and is not open. Its contents go once the kernel has forgotten it. `run`: without a
-	 * further delay, because a reboot never restores it. */
+	/* Deletes the file `number` if it has no name left and is not open. Its contents are removed some seconds after
+	 * the kernel has forgotten the file. `run` skips that delay, for a file that no reboot would restore, as in
+	 * run/. */
 	void (*drop)(struct host *host, uint64_t number, bool run);
 };
 
-/* A single host has the contents on its disk. uplink.c has the backend of a cluster. */
+/* The file operations of a single host, which keeps the contents on its disk. Those of a cluster are in uplink.c. */
 extern const struct file_backend files_local;
 
-/* Returns the one that this host uses. */
+/* Returns the file operations of this host's backend. */
 static inline const struct file_backend *host_files(const struct host *host)
 {
 	return host->backend->files;
 }
 
-/* Returns write_span() for an EVENT_WRITE. */
+/* Returns the offset at which the write or truncation `edit` begins, and the file's size afterwards. */
 static inline struct span edit_span(const struct node *node, const struct proposal *edit)
 {
 	return write_span(node, edit->edit == EDIT_APPEND, edit->edit == EDIT_TRUNCATE,
 		edit->offset, edit->data.len);
 }
 
-/* Brings the engine in line with the contents on the disk, and warns if some are missing or truncated. `unseen`: the disk
- * may have writes that no server noted for the next one. */
+/* Updates the engine's files from their contents on the disk, and warns if contents are missing or truncated. If
+ * `unseen` is true, it also looks for writes that reached the disk but neither the log nor the carry. */
 void files_compare(struct host *host, bool unseen);
 
-/* Removes contents that belong to no file, and gives copies their final names. Call it before files_compare(). If the log
- * is damaged, it quarantines the contents instead, with a warning. */
+/* Removes stored contents that belong to no file, and completes a contents_move(). If the log is damaged, it
+ * quarantines such contents instead, with a warning. Call it before files_compare(). */
 void files_clean(struct host *host);
 
 /* Removes the contents of deleted files, after a sync of the log. */
 void files_sweep(struct host *host);
 
-/* Notes changes of a file's contents that are not logged yet, for the next server. `unique` is the request that made
- * them; 0: there is none. */
+/* Records in the carry that a file's contents have changes which are not logged yet, so that the next server knows.
+ * `unique` is the FUSE id of the request that made them, or 0. */
 void files_note(struct host *host, struct carry *carry, const struct node *node, uint64_t unique);
 
-/* Returns a number above those of all files on both hosts. */
+/* Returns a file number that is higher than that of any file in the engines of `host` and `other`. */
 uint64_t files_above(const struct host *host, const struct host *other);
 
-/* Adds the files of another host whose names are free here, with `raise` added to their numbers. Counts the names that
- * were added and those that were left out. Returns OK or ERR_NO_MEMORY. */
+/* files_join() adds the files of `other` to `host`, unless their names are taken. It adds `raise` to their numbers, and
+ * returns OK or ERR_NO_MEMORY. This struct counts the names that were added (`taken`) and those left out (`left`). */
 struct files_joined {
 	unsigned taken, left;
 };

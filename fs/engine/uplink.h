@@ -7,18 +7,22 @@
 
 /* The mount options for a cluster. */
 struct uplink_options {
-	char *cluster; /* its name; NULL: this is a single host */
-	char *host;    /* NULL: the name of the machine */
+	char *cluster; /* the cluster's name; NULL on a single host */
+	char *host;    /* this host's name; NULL to use the machine's name */
 	struct client_options client;
 	char *base; /* the directory in which loktfs was started, if a file was given by a relative path */
 	uint64_t ttl_ms, quota;
-	bool keeps_history; /* compact=no */
-	bool ephemeral;     /* its files in run/ end with it */
-	bool background;    /* bg: a host that has joined before mounts without a session */
-	bool imposes; /* a limit was given, so this host's limits replace those of the cluster */
+	bool keeps_history; /* true with compact=no: this host never compacts etcd */
+	/* True if this host's files in run/ are removed when the host is gone. */
+	bool ephemeral;
+	/* True with the option bg: a host that has joined before mounts without waiting for a session. */
+	bool background;
+	/* True if a mount option sets a limit, so that this host's limits replace the cluster's. */
+	bool imposes;
 };
 
-/* Returns true if this program could serve a mount with these options, else false after a message. */
+/* Checks that this program can create an etcd client with these options, without connecting. Returns false after a
+ * message if it cannot. */
 bool uplink_try(const struct uplink_options *options);
 
 #endif

@@ -6,7 +6,7 @@
 #include "fs/cluster/cluster.h"
 #include "fs/net/client.h"
 
-/* Writes them in Prometheus's text format. */
+/* Appends the metrics of the cluster and its etcd client to `text`, in Prometheus's text format. */
 void uplink_metrics(const struct cluster *cluster, const struct client *client, struct text *text);
 
 #endif

@@ -7,19 +7,22 @@
 
 #include "fs/carry/log_mark.h"
 
-/* Empties it. The next line will stand at `offset`. */
+/* Empties the backlog. The next line that is added gets the log offset `offset`. */
 void backlog_reset(struct backlog *backlog, uint64_t offset);
 
-/* Appends whole lines. `gap`: they do not continue the lines before. Returns false if there is no room. */
+/* Appends whole lines to the backlog. `gap` is true if lines are missing before them. Returns false if there is no
+ * room. */
 bool backlog_add(struct backlog *backlog, const char *lines, size_t len, bool gap);
 
-/* Copies bytes that lie between backlog::kept and backlog::end. */
+/* Copies `len` bytes at the log offset `offset` into `data`. They must lie between backlog::kept and backlog::end. */
 void backlog_read(const struct backlog *backlog, uint64_t offset, char *data, size_t len);
 
-/* Notes that the disk has all before `offset`, and frees the memory of older lines. */
+/* Records that the log is written to the disk up to `offset`, and frees most of the backlog's memory before that
+ * offset. */
 void backlog_advance(struct backlog *backlog, uint64_t offset);
 
-/* Returns the first offset from this one on that follows a gap, or UINT64_MAX. */
+/* Returns the offset of the first line at or after `offset` that follows a gap in the log, or UINT64_MAX if there is
+ * none. */
 uint64_t seams_next(const struct seams *seams, uint64_t offset);
 
 #endif

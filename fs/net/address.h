@@ -17,25 +17,27 @@ union target {
 struct targets {
 	union target list[ADDRESS_TARGETS];
 	unsigned count;
-	int error; /* of getaddrinfo(3) */
+	int error; /* the error code of getaddrinfo(3), or 0 */
 };
 
 struct address {
 	bool tls, numeric;
 	char host[256], port[6];
-	char authority[266];    /* HOST:PORT or [HOST]:PORT */
-	struct targets targets; /* a failed lookup keeps the previous list */
-	struct lookup *lookup;  /* running in a thread, or NULL */
-	uint64_t lookup_ns;     /* no new lookup begins before this time */
+	char authority[266]; /* HOST:PORT or [HOST]:PORT */
+	/* The host's IP addresses; a failed DNS lookup keeps the previous ones. */
+	struct targets targets;
+	struct lookup *lookup; /* the DNS lookup that runs in a thread, or NULL */
+	uint64_t lookup_ns;    /* the earliest time for the next DNS lookup */
 };
 
 /* Parses [http[s]://]HOST[:PORT]. `tls` applies if there is no scheme. Returns false if `text` is malformed. */
 bool address_parse(struct address *address, const char *text, bool tls);
 
-/* Collects the result of a finished lookup, or begins a new one. Never blocks. Returns true if the IP addresses have changed. */
+/* Collects the result of a finished DNS lookup, or begins a new one. Never blocks. Returns true if the IP addresses
+ * have changed. */
 bool address_refresh(struct address *address, uint64_t now_ns);
 
-/* Abandons a running lookup. */
+/* Abandons the address's DNS lookup, if one is running. */
 void address_finish(struct address *address);
 
 #endif

@@ -6,54 +6,59 @@
 #include "core/base/text.h"
 #include "etcd.h"
 
-#define CLIENT_MEMBERS 9 /* at most */
-#define CLIENT_WHY 320   /* bytes of an error message */
+#define CLIENT_MEMBERS 9 /* the most etcd servers that a client can be given */
+#define CLIENT_WHY 320   /* the size of a buffer for an error message */
 
-/* The mount options of the same names. The texts must outlive the client. NULL: not given. */
+/* The mount options for the connection to etcd. The strings must outlive the client, and are NULL if not given. */
 struct client_options {
 	char *etcd[CLIENT_MEMBERS]; /* https://HOST:PORT or http://HOST:PORT */
 	unsigned members;
-	char *ca, *cert, *key; /* files */
+	char *ca, *cert, *key; /* paths of the files for TLS */
 	char *user, *password_file;
 };
 
 struct client;
 
-/* Gets a reply. It may call client_call(). */
+/* The callback that gets each reply from etcd. It may call client_call(). */
 typedef void client_receiver(void *context, const struct etcd_reply *reply);
 
-/* Checks the addresses and reads the files, but does not connect yet. Returns NULL after writing `why`. */
+/* Creates an etcd client. Checks the addresses and reads the certificate and password files, but does not connect yet.
+ * On failure it writes the reason into `why`, and returns NULL. */
 struct client *client_create(const struct client_options *options, client_receiver *receiver,
 	void *context, char why[CLIENT_WHY]);
 void client_destroy(struct client *client);
 
-/* Tells a new client that this host has used an etcd before. `id` is the last result of client_elected(). */
+/* Tells a new client that this host has used an etcd cluster before. `id` is that cluster's id as client_elected() last
+ * returned it, or 0. */
 void client_recall(struct client *client, uint64_t id);
 
-/* Returns the id of the etcd cluster that has last had a majority of the members, or 0. */
+/* Returns the etcd cluster id that a majority of the configured servers last agreed on, or 0 if they never have. */
 uint64_t client_elected(const struct client *client);
 
-/* Sends a call at once if its member is connected. Replies and errors come from a later client_run(). */
+/* Sends a call to an etcd server, at once if the connection is ready. The reply or error comes from a later
+ * client_run(). */
 void client_call(struct client *client, const struct etcd_call *call);
 
 /* Returns one descriptor that is readable whenever client_run() has work, including its timers. */
 int client_fd(const struct client *client);
 
-/* Reads, writes and passes replies on, as far as that does not block. */
+/* Does the client's pending network I/O without blocking, and passes replies to the client's receiver. */
 void client_run(struct client *client);
 
-/* The members of etcd in numbers. */
+/* A summary of the health of the etcd servers. */
 struct client_health {
 	unsigned members;
-	unsigned healthy;   /* they answer without an error, and have a leader */
-	unsigned alarmed;   /* they report NOSPACE or CORRUPT */
-	int64_t expires_ms; /* since 1970: the first end of a certificate, also of the own; 0: none */
+	unsigned healthy; /* how many servers answer without an error, and have a leader */
+	unsigned alarmed; /* how many servers report the alarm NOSPACE or CORRUPT */
+	/* The earliest expiry of a server's or this host's certificate, in ms since 1970; 0 if none is known. */
+	int64_t expires_ms;
 };
 
-/* Counts what client_view() shows. */
+/* Returns a summary of the etcd servers' health. client_view() has the details. */
 struct client_health client_health(const struct client *client);
 
-/* Writes "members" and "compaction_denied" of status.json's "cluster": what is known of etcd and of each member. */
+/* Writes what is known of each etcd server into the object "cluster" of status.json, as "members". Adds
+ * "compaction_denied" if etcd has refused to compact. */
 void client_view(const struct client *client, struct text *text);
 
 #endif

@@ -5,8 +5,8 @@
 #include "client.h"
 
 struct failure {
-	enum etcd_result result; /* ETCD_OK: nothing failed */
-	char why[CLIENT_WHY];    /* `why; what to do`, in one line */
+	enum etcd_result result; /* the kind of error; ETCD_OK if nothing has failed */
+	char why[CLIENT_WHY];    /* a one-line message of the form `why; what to do` */
 };
 
 extern const struct failure failure_full;       /* etcd has reached its quota */
@@ -17,10 +17,11 @@ extern const struct failure failure_late;       /* a call got no answer in time 
 bool failure_set(struct failure *failure, enum etcd_result result, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
-/* The same for a failed system call or allocation on this host. */
+/* Fills in `failure` for a system call or an allocation that failed on this host with the errno `error`. Always returns
+ * false. */
 bool failure_local(struct failure *failure, int error);
 
-/* Translates etcd's error message for a call. */
+/* Fills in `failure` from the error `message` with which etcd has answered a call of this `kind`. */
 void failure_from_etcd(struct failure *failure, enum etcd_kind kind, const char *message);
 
 #endif

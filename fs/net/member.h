@@ -9,89 +9,110 @@
 #define MS UINT64_C(1000000)
 #define NEVER UINT64_MAX
 
-/* The epoll tag of a member's socket is its index. That of its second socket is greater by this. */
+/* The epoll tag of an etcd server's socket is member::index. The second socket, which checks for renewed certificates,
+ * has that index plus RENEWAL_TAG. */
 #define RENEWAL_TAG CLIENT_MEMBERS
 
 struct call {
 	struct list link;
 	struct rpc rpc;
-	/* A call FOR_TOKEN only keeps the token from expiring. */
+	/* Why the call is made: for client_call(), for the server's status, to log in, or to keep the login token from
+	 * expiring. */
 	enum { FOR_USER, FOR_VIEW, FOR_LOGIN, FOR_TOKEN } purpose;
 	enum { CALL_WAITING, CALL_STARTED, CALL_DONE } state; /* only calls_run() frees a call */
 	enum etcd_kind kind;
 	uint64_t id;
-	uint64_t started_ns, deadline_ns; /* `started_ns`: until then, when it was added */
-	int64_t oldest;     /* etcd's oldest revision, if a compaction has ended this watch */
-	unsigned login;     /* the member's count of logins when the call started */
-	size_t received;    /* bytes of an incomplete response, when it was last reported */
-	uint64_t delivered; /* transport_delivered(), when this large request was last reported */
-	uint64_t end; /* transport::written once the socket had all of that request; 0: not yet */
-	bool final;   /* it is not repeated with a new token */
+	/* When the call was started, or added if it still waits; and when it times out. */
+	uint64_t started_ns, deadline_ns;
+	int64_t oldest; /* etcd's oldest revision, if a compaction has ended this watch */
+	unsigned login; /* the value of member::login.count when the call started */
+	/* The bytes received of an incomplete response, at the last check for progress. */
+	size_t received;
+	/* For a large request: transport_delivered() when its progress was last reported. */
+	uint64_t delivered;
+	/* For a large request: transport::written once the socket had taken all of it; 0 until then. */
+	uint64_t end;
+	bool final; /* true if the call is not retried when etcd rejects its login token */
 };
 
-/* The facts that one connection has shown about its other end. */
+/* What the present connection has revealed about the etcd server at its other end. */
 struct peer {
 	uint64_t cluster; /* etcd's cluster id; 0: unknown */
-	bool asked;       /* it has sent that id, or has failed to */
+	bool asked;       /* true once the server has sent its cluster id, or has failed to */
 	bool leaderless, learner;
-	bool secretive; /* it denies its status to this user */
+	bool secretive; /* true if the server denies this etcd user its status */
 };
 
 struct member {
 	struct client *client;
 	unsigned index;
 	struct grpc grpc;
-	struct list calls;    /* oldest first */
-	struct failure down;  /* of the last connection, until a new one is ready */
-	unsigned target;      /* the IP address in use */
-	unsigned failures;    /* connections that failed in a row */
-	unsigned silences;    /* connections that fell silent, less the quick answers since */
-	unsigned unreached;   /* those of them that failed before TCP connected */
-	uint64_t connect_ns;  /* the next attempt */
-	uint64_t heard_ns;    /* the last sign of life */
-	uint64_t expected_ns; /* the connection fails without another one by then */
-	unsigned moves;    /* working connections that were given up since the last useful reply */
-	uint64_t moved_ns; /* the last of them */
-	uint64_t stalled_ns; /* the first call here since any member has served one; 0: none */
-	unsigned stalls;     /* moves for that reason, less the quick commits since */
+	struct list calls;   /* the pending calls to this server, oldest first */
+	struct failure down; /* why the last connection failed; cleared once a new one is ready */
+	unsigned target;     /* the index of the IP address in use */
+	unsigned failures;   /* the number of connections that failed in a row */
+	/* The number of connections that timed out, minus the quick answers since. It lengthens the timeout. */
+	unsigned silences;
+	unsigned unreached;  /* the number of attempts in a row that did not reach the server */
+	uint64_t connect_ns; /* when to try to connect next */
+	uint64_t heard_ns;   /* when the server last showed a sign of life */
+	/* The connection fails unless the server shows a sign of life by this time. */
+	uint64_t expected_ns;
+	/* How often the client has dropped a working connection to look for a better server, since the last useful
+	 * reply. */
+	unsigned moves;
+	uint64_t moved_ns; /* when the client last dropped a working connection */
+	/* When this server began to owe an answer; reset to 0 when any server serves a call. */
+	uint64_t stalled_ns;
+	/* How often the client has reconnected because calls got no answer, minus the quick commits since. It lengthens
+	 * the timeout. */
+	unsigned stalls;
 	struct peer peer;
 	struct {
 		enum { LOGIN_NEEDED, LOGIN_RUNNING, LOGIN_DONE } state;
-		char *token; /* owned; NULL: none */
+		char *token; /* the authentication token, or NULL; owned */
 		unsigned count;
-		bool trims;        /* the password is sent without the bytes that an editor adds */
-		unsigned setbacks; /* costly attempts that failed in a row */
-		uint64_t due_ns;   /* of the next attempt, or of the token's next use */
+		/* True if the password is sent without a byte-order mark and trailing blanks. */
+		bool trims;
+		/* The number of slow or refused logins in a row, for the backoff. */
+		unsigned setbacks;
+		/* When to log in next, or to use the token so that it stays valid. */
+		uint64_t due_ns;
 		uint64_t started_ns, done_ns;
-		struct failure failure; /* of the last one */
+		struct failure failure; /* why the last login failed */
 	} login;
 	struct {
 		struct etcd_status status;
-		uint64_t due_ns, seen_ns, rtt_ns; /* `seen_ns` 0: no status yet */
-		struct failure failure;           /* of the last request for it */
-		bool full; /* that status, or a reply since, says that etcd has no space */
+		/* When to ask for the status next, when it last came (0 if there is none), and its round-trip time. */
+		uint64_t due_ns, seen_ns, rtt_ns;
+		struct failure failure; /* why the last request for the status failed */
+		/* True if the last status, or a later reply, says that etcd has no space. */
+		bool full;
 	} view;
 	struct {
-		struct grpc grpc; /* open only for a handshake */
-		uint64_t due_ns;  /* of its start, or of its end; 0: not planned */
+		/* A second connection, opened only to see the present certificates. */
+		struct grpc grpc;
+		/* When to open the second connection, or to give it up; 0 if not planned. */
+		uint64_t due_ns;
 	} renewal;
 };
 
-/* The cluster id that a member, or an IP address, has last sent. */
+/* The etcd cluster id that a configured server, or one of its IP addresses, has last reported. */
 struct vote {
-	uint64_t id;     /* 0: none yet */
-	uint64_t member; /* the id of its sender, which may be given under two names */
-	bool tried;      /* it has sent one, or has failed to */
+	uint64_t id; /* the etcd cluster id; 0 if none was reported yet */
+	/* The server's member id, to detect a server that is given under two names. */
+	uint64_t member;
+	bool tried; /* true once the server has reported an id, or has failed to */
 };
 
 /* The etcd cluster that this host uses. */
 struct identity {
 	struct vote votes[CLIENT_MEMBERS];
-	uint64_t chosen; /* its id; 0: none */
-	uint64_t due_ns; /* slow members are not awaited after this */
-	bool decided;    /* a majority agrees, or all voters were tried */
+	uint64_t chosen; /* the id of the chosen etcd cluster; 0 if none is chosen */
+	uint64_t due_ns; /* when to stop waiting for the votes of slow servers */
+	bool decided;    /* true if a majority has reported one id, or all servers were tried */
 	bool elected;    /* `chosen` has had a majority, so only another majority replaces it */
-	bool doubtful;   /* it has none now */
+	bool doubtful;   /* true if `chosen` has no majority at present */
 	bool joined;     /* this host has used some etcd before */
 };
 
@@ -102,124 +123,141 @@ struct client {
 	int epoll, timer;
 	bool running; /* inside client_run() */
 	uint64_t now_ns;
-	uint64_t wake_ns, armed_ns; /* when the timer should fire, and when it will */
+	/* The time at which the client must run next, and the time that the timer is set to. */
+	uint64_t wake_ns, armed_ns;
 	struct identity identity;
-	bool compaction_denied; /* the last time that this host tried */
+	bool compaction_denied; /* true if etcd denied this host's last request to compact */
 	unsigned count;
 	struct member members[CLIENT_MEMBERS];
 };
 
-/* client.c: Makes the client run at this time, or earlier. */
+/* client.c: Makes sure that client_run() is due at `time_ns` or earlier. */
 void client_wake(struct client *client, uint64_t time_ns);
 
-/* Returns true if this time has come. Otherwise the client will run at that time. */
+/* Returns true if `time_ns` has come. Otherwise schedules a run of the client for that time. */
 bool client_is_due(struct client *client, uint64_t time_ns);
 
 /* Returns a random time from half of `span_ns` to all of it. */
 uint64_t client_jitter(uint64_t span_ns);
 
-/* member.c: Reads, passes replies on, reconnects and writes. `event`: epoll has reported its socket. */
+/* member.c: Serves the connection to one etcd server: reads, passes replies on, reconnects and writes. `event` is true
+ * if epoll has reported the socket. */
 void member_run(struct member *member, bool event);
 
-/* Notes a sign of life. */
+/* Records that the etcd server has shown a sign of life, which postpones the connection's timeout. */
 void member_hear(struct member *member);
 
-/* Notes that etcd owes an answer on this connection since that time. */
+/* Records that this etcd server has owed an answer since `since_ns`. If none comes in time, the client reconnects. */
 void member_await(struct member *member, uint64_t since_ns);
 
-/* Notes that etcd has served `call`, or a part of it. */
+/* Records that etcd has answered `call` or made progress on it, so that no connection counts as stalled. */
 void member_serve(struct member *member, const struct call *call);
 
 /* Returns true if the member is connected, or if this host is replacing a connection that worked. */
 bool member_is_reachable(const struct member *member);
 
-/* Returns `failure` as a whole message, with the member's address. */
+/* Returns a copy of `failure` whose message begins with "cannot use etcd at ADDRESS: ". */
 struct failure member_blame(const struct member *member, const struct failure *failure);
 
-/* calls.c: Adds a waiting call. Without `request` the caller fills in its `rpc`. Returns NULL without memory. */
+/* calls.c: Queues a call to this etcd server, without starting it. If `request` is NULL, the caller fills in call::rpc.
+ * Returns NULL if there is no memory. */
 struct call *call_add(struct member *member, const struct etcd_call *request);
 
-/* Starts a waiting call. Returns false if it needs a connection or a token first. */
+/* Starts a queued call. Returns false if the call must still wait, for example for a connection or a login. */
 bool call_start(struct member *member, struct call *call);
 
-/* Drops the calls that `request` replaces, without a reply. Returns true if there were any. */
+/* Drops, without a reply, the calls that `request` replaces: the previous watch, or calls beyond the limits on copies
+ * and on their number. Returns true if there were any. */
 bool calls_replace(struct member *member, const struct etcd_call *request);
 
-/* Starts waiting calls, and passes on replies and errors. */
+/* Starts the queued calls to this etcd server, and passes on replies and errors. */
 void calls_run(struct member *member);
 
-/* Prepares for another connection. The user's started calls fail, and its waiting calls stay. */
+/* Ends the calls of a connection that is being replaced. Calls from client_call() fail if they were started, and
+ * otherwise stay queued. */
 void calls_abandon(struct member *member, const struct failure *failure);
 
 /* Frees all calls. The connection must be closed. */
 void calls_finish(struct member *member);
 
-/* identity.c: Takes the cluster id from any response. */
+/* identity.c: Reads the etcd cluster id from a response, and counts it as this server's vote. */
 void identity_note(struct member *member, struct pb message);
 
-/* Notes that this connection has failed, or has failed to send its id. */
+/* Records that this server has given no vote on the etcd cluster id, since its connection failed or did not reveal the
+ * id. */
 void identity_miss(struct member *member);
 
-/* Makes the IP addresses without a vote count as untried. `moved`: the name has other addresses now, so all do. */
+/* If the IP addresses of one name vote on the etcd cluster id, asks again those that have not voted. `moved` is true if
+ * the name now has other addresses, and discards all votes. */
 void identity_restart(struct member *member, bool moved);
 
-/* Stops waiting for the votes of slow members when that is due. */
+/* Chooses the etcd cluster without the votes of slow servers, once identity::due_ns has passed. */
 void identity_run(struct client *client);
 
-/* Returns true if the user's calls may start on this connection. */
+/* Returns true if calls from client_call() may use this connection, because its server is taken to be in the chosen
+ * etcd cluster. */
 bool identity_admits(const struct member *member);
 
-/* Returns true if they must fail, because the member is a stranger. identity_failure() then has the reason. */
+/* identity_rejects() returns true if calls to this server must fail, because it is not in the chosen etcd cluster.
+ * identity_failure() returns the error for those calls. */
 bool identity_rejects(const struct member *member);
 struct failure identity_failure(const struct member *member);
 
-/* Returns true if the decision needs the vote of the name's next IP address. */
+/* Returns true if the client must connect to the server's next IP address, to get another vote on the etcd cluster
+ * id. */
 bool identity_needs_next_address(const struct member *member);
 
-/* Writes the strangers among the IP addresses of the member's name, for status.json. */
+/* Writes "stranger_addresses" for status.json: those IP addresses of the server's name that belong to another etcd
+ * cluster. */
 void identity_write(const struct member *member, struct text *text);
 
-/* renewal.c: Keeps the dates of the certificates current. `event`: epoll has reported the second socket. */
+/* renewal.c: Keeps the expiry dates of the certificates current, by a handshake on a second socket from time to time.
+ * `event` is true if epoll has reported that socket. */
 void renewal_run(struct member *member, bool event);
 
-/* Closes the second socket. The next run plans another handshake. */
+/* Closes the socket that checks for renewed certificates. The next renewal_run() plans another check. */
 void renewal_stop(struct member *member);
 
-/* login.c: Returns true if the user and the password are complete and readable, or not given. */
+/* login.c: Returns true if the options have an etcd user with a readable password, or neither. Otherwise fills in
+ * `failure`. */
 bool login_check(const struct client_options *options, struct failure *failure);
 
-/* Forgets the token. */
+/* Discards the login token for this etcd server, so that the client logs in again. */
 void login_reset(struct member *member);
 
-/* Prepares for another connection. The token and the backoff stay. */
+/* Abandons a running login when the connection closes. An existing login token and the backoff are kept. */
 void login_disconnect(struct member *member);
 
-/* Forgets the token of the status call `call` if the member has not reached its place in the log. */
+/* Discards the login token that the status call `call` has used, if the token is from a later position in etcd's Raft
+ * log than `raft_index`. That happens after a restore of etcd. */
 void login_verify(struct member *member, const struct call *call, uint64_t raft_index);
 
-/* Adds a call for a token if one is needed, or a call that keeps the token from expiring. */
+/* Queues a login if one is due, or a call that keeps the login token from expiring. */
 void login_run(struct member *member);
 
-/* Take the response to that call, or its failure. */
+/* login_receive() handles etcd's response to a login, and login_fail() a login that has failed. */
 void login_receive(struct member *member, struct pb message);
 void login_fail(struct member *member, const struct call *call, const struct failure *failure);
 
-/* Returns true if etcd rejected the token of `call`, and arranges for a new one. */
+/* Returns true if etcd has rejected the login token of `call`, and then arranges for a new login. */
 bool login_renew(struct member *member, const struct call *call);
 
-/* view.c: Adds a call for the member's status, if one is due. */
+/* view.c: Queues a request for the etcd server's status, if one is due. */
 void view_run(struct member *member);
 
-/* Returns true if a call has to wait for a new status, and asks for that. */
+/* Returns true if `call` is a transaction that must wait because etcd was last seen full. It then asks for a new status
+ * of the server. */
 bool view_delays(struct member *member, const struct call *call);
 
-/* Returns true if that status has come, and the call must fail because etcd is still full. */
+/* Returns true if a transaction that view_delays() has held back must fail, because a newer status says that etcd is
+ * still full. */
 bool view_refuses(const struct member *member, const struct call *call);
 
-/* Takes the response to the call for the status. */
+/* Handles etcd's response to a request from view_run(), and stores the server's status. */
 void view_receive(struct member *member, const struct call *call, struct pb message);
 
-/* Takes the failure of any call. */
+/* Updates what is known of the etcd servers after any call has failed, for example that etcd is full or has no
+ * leader. */
 void view_fail(struct member *member, const struct call *call, const struct failure *failure);
 
 #endif

@@ -7,27 +7,30 @@
 struct transport {
 	struct address address;
 	struct tls tls;
-	int epoll, fd; /* `fd` is -1 while closed; its events carry `tag` */
+	/* The epoll descriptor, and the socket or -1. The socket's epoll events carry `tag`. */
+	int epoll, fd;
 	uint32_t tag;
-	bool connected;         /* TCP's handshake is complete */
-	bool blocked;           /* it waits until the socket is writable */
-	bool answered;          /* plaintext has arrived */
-	struct text in, out;    /* plaintext: the user empties `in` and fills `out` */
-	struct text records;    /* encrypted, and not sent yet */
-	uint64_t written;       /* bytes that the socket has taken */
-	struct failure failure; /* once set, the user must close the transport */
+	bool connected; /* TCP's handshake is complete */
+	bool blocked;   /* true while sending waits for the socket to become writable */
+	bool answered;  /* true once any plaintext has arrived */
+	/* Plaintext received and to be sent; the caller empties `in` and fills `out`. */
+	struct text in, out;
+	struct text records; /* TLS records that are not sent yet */
+	uint64_t written;    /* bytes that the socket has taken */
+	/* The connection's error; once it is set, the caller must close the transport. */
+	struct failure failure;
 };
 
-/* Begins to connect. */
+/* Begins to connect to the IP address `target`, without blocking. */
 void transport_open(struct transport *transport, const union target *target);
 
 /* Closes the socket, and forgets the buffers and the failure. */
 void transport_close(struct transport *transport);
 
-/* Handles an event of the socket. Returns true if the member showed a sign of life. */
+/* Reads from the socket after epoll has reported it. Returns true if the etcd server showed a sign of life. */
 bool transport_receive(struct transport *transport);
 
-/* Sends as much as the socket takes. Returns true if nothing is left. */
+/* Sends as much of transport::out as the socket takes. Returns true if nothing is left to send. */
 bool transport_send(struct transport *transport);
 
 /* Returns how many of the written bytes the other end has acknowledged. The socket must be connected. */

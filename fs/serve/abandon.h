@@ -8,11 +8,13 @@
 struct daemon;
 struct resents;
 
-/* Replies to every unanswered request that is not among `known`. Closes and unlocks are done. An open that waited
- * begins again, with a new place and its whole timeout. The others fail. */
+/* Replies to each unanswered request of the previous server whose bytes are lost, which is any that is not in `known`.
+ * Closes and unlocks are carried out. An open that waited begins again, at the end of the queue and with its whole
+ * timeout. A file lock succeeds if its grant is logged, and other requests fail. */
 void requests_abandon(struct daemon *daemon, const struct resents *known);
 
-/* Takes back a logged grant, with its cooldown, since its request has been refused. */
+/* Withdraws the logged grant with this token, and any cooldown that it began, because its request was refused after
+ * all. */
 void grant_withdraw(struct daemon *daemon, uint64_t token);
 
 #endif

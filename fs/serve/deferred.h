@@ -11,24 +11,26 @@ struct daemon;
 struct deferred {
 	struct list link;
 	struct wire wire;
-	uint64_t due_ns; /* when it fails, on CLOCK_MONOTONIC; NEVER at first */
-	uint32_t copy;   /* in the spool */
+	uint64_t due_ns; /* when the request times out, on CLOCK_MONOTONIC; initially NEVER */
+	uint32_t copy;   /* the number of the request's copy in the spool */
 	size_t len;
 	_Alignas(uint64_t) char data[];
 };
 
-/* Appends the request in hand to a list, which owns it. Answers it with ENOMEM if there is no memory. */
+/* Puts the current request aside at the end of `list`, which owns the copy. Replies with ENOMEM if there is no
+ * memory. */
 void deferred_add(struct daemon *daemon, struct list *list, const struct wire *wire,
 	const void *data, size_t len);
 
-/* Returns the request of a list that has this number, or NULL. */
+/* Returns the request in `list` that has the FUSE id `unique`, or NULL. */
 struct deferred *deferred_find(const struct list *list, uint64_t unique);
 
-/* Handle a request as if it had just come, or answer it with an errno. Both free it. */
+/* deferred_handle() handles a delayed request as if it had just arrived. deferred_answer() replies to it with the errno
+ * `error`. Both free it. */
 void deferred_handle(struct daemon *daemon, struct deferred *deferred);
 void deferred_answer(struct daemon *daemon, struct deferred *deferred, int error);
 
-/* Answers all requests of a list with an errno. */
+/* Replies to all delayed requests in `list` with the errno `error`, and frees them. */
 void deferred_refuse(struct daemon *daemon, struct list *list, int error);
 
 #endif

@@ -13,10 +13,10 @@ static inline struct daemon *daemon_of(fuse_req_t req)
 	return daemon;
 }
 
-/* Refuses to create or change a name in any other folder. */
+/* Refuses a request to create or change a name in a folder that does not allow it, such as locks/. */
 void change_refuse(fuse_req_t req, fuse_ino_t parent, const char *name);
 
-/* As in struct fuse_lowlevel_ops. */
+/* The handlers of FUSE operations. libfuse describes each in struct fuse_lowlevel_ops. */
 void op_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, dev_t dev);
 void op_statfs(fuse_req_t req, fuse_ino_t ino);
 void op_mkdir(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode);

@@ -15,10 +15,11 @@
 struct daemon;
 struct wire;
 
-/* Keeps a request if it has to wait. Returns false if it is to be handled now. */
+/* Puts a request aside if it must wait until this host has caught up with the cluster's log. Returns false if the
+ * caller must handle the request now. */
 bool lagging_keep(struct daemon *daemon, const struct wire *wire, const void *data, size_t len);
 
-/* Handles the requests whose wait is over. */
+/* Handles the requests that lagging_keep() has put aside, once their wait for the cluster's log is over. */
 void lagging_handle(struct daemon *daemon);
 
 /* Returns true if this host has closes that are not committed yet. */

@@ -13,12 +13,13 @@
 struct daemon;
 struct wire;
 
-/* Keeps or refuses a request that needs the missing state, and takes the interrupt of a kept one. Returns false if the request
- * is to be handled now. */
+/* Puts aside or refuses a request that needs the cluster's state before that is loaded. Also handles a FUSE INTERRUPT
+ * for a request that was put aside. Returns false if the caller must handle the request now. */
 bool loading_keep(struct daemon *daemon, const struct wire *wire, const void *data, size_t len);
 
-/* Handles the kept requests in order of arrival once their wait is over, and fails those that are due by daemon::loading_ns.
- * Call it before backend::send. A change of the previous server has to be proposed again before the host looks for its outcome. */
+/* Once the cluster's state is loaded, handles the requests that loading_keep() has put aside, in order of arrival.
+ * Until then it fails those that have timed out. Call it before backend::send, since a change from the previous server
+ * must be proposed again before the host looks for its result. */
 void loading_handle(struct daemon *daemon);
 
 #endif

@@ -4,7 +4,8 @@
 
 struct daemon;
 
-/* Has what was handled appended and answered, then does what waited for that. */
+/* Ends a batch of FUSE requests: logs their events or sends them to etcd, and replies. Then does the work that had to
+ * wait for that, such as waking the log's readers. */
 void requests_settle(struct daemon *daemon);
 
 #endif

@@ -1,5 +1,5 @@
-/* Delays each request until its user's name has been looked up, since that name becomes the owner label of any lock
- * that the request takes. Other requests are served meanwhile. */
+/* Delays a request that needs its user's name until that name has been looked up. The name is the default owner label
+ * of any lock that the request takes. Other requests are served meanwhile. */
 #ifndef FS_UNNAMED_H
 #define FS_UNNAMED_H
 
@@ -13,7 +13,8 @@ struct wire;
  * was put aside. Returns false if the caller must handle the request now. */
 bool unnamed_keep(struct daemon *daemon, const struct wire *wire, const void *data, size_t len);
 
-/* Handles the requests that were waiting for the look-up of a user's name which is now known, in order of arrival. */
+/* Resumes each request that unnamed_keep() has put aside, if its user's name is known by now. Requests are handled in
+ * order of arrival. */
 void unnamed_handle(struct daemon *daemon);
 
 #endif

@@ -17,26 +17,27 @@
 #define CONTENTS_SUM 33  /* bytes of the text from contents_sum(), with its NUL */
 
 struct contents {
-	int state; /* the state directory that the other members belong to */
-	int dir;   /* "contents" in it; -1 until it is needed */
+	int state; /* a descriptor of the state directory that `dir` and `open` refer to */
+	int dir;   /* a descriptor of the folder "contents"; -1 until it is needed */
 	bool kept; /* `dir` was synced, so it survives a power failure */
 	struct {
-		uint64_t node; /* 0: none */
+		uint64_t node; /* the file's number; 0 if this entry is free */
 		int fd;
 	} open[CONTENTS_OPEN];
-	unsigned next;    /* the one to close next */
-	uint64_t *buried; /* numbers of files, see contents_bury(); owned */
+	unsigned next; /* the index in `open` of the descriptor to close next */
+	/* The numbers of deleted files whose contents are yet to be removed; owned. */
+	uint64_t *buried;
 	size_t n_buried;
 	uint64_t sweep_ns; /* CLOCK_MONOTONIC, when to call contents_sweep(), or NEVER */
 };
 
 void contents_init(struct contents *contents);
 
-/* Closes all descriptors, and forgets what is buried. */
+/* Closes all descriptors, and discards the list of contents that were to be removed later. */
 void contents_close(struct contents *contents);
 
-/* Reads from a file that has `size` bytes by the log. `state` is the state directory, here and below. Returns the number
- * of bytes, or -1 with errno set. */
+/* Reads from the file with the number `node`, whose size is `size` according to the log. In all these functions `state`
+ * is a descriptor of the state directory. Returns the number of bytes, or -1 with errno set. */
 ssize_t contents_read(struct contents *contents, int state, uint64_t node, uint64_t size,
 	char *data, size_t len, uint64_t offset);
 
@@ -48,10 +49,10 @@ bool contents_room(int fd, size_t more);
 int contents_write(struct contents *contents, int state, uint64_t node, uint64_t size,
 	const char *data, size_t len, uint64_t offset);
 
-/* Creates a symbolic link. Returns 0 or an errno. */
+/* Stores `target` as the target of the symbolic link with the number `node`. Returns 0 or an errno. */
 int contents_link(struct contents *contents, int state, uint64_t node, const char *target);
 
-/* Reads the target of a symbolic link, with a NUL. Returns false with errno set. */
+/* Reads the target of a symbolic link as a string. Returns false, with errno set, if that fails. */
 bool contents_target(struct contents *contents, int state, uint64_t node, char target[PATH_MAX]);
 
 /* Changes the size of a file from `size` to `to` bytes. Returns 0 or an errno. */
@@ -64,29 +65,31 @@ int contents_sync(struct contents *contents, int state, uint64_t node);
 /* Removes the contents of a deleted file. */
 void contents_remove(struct contents *contents, int state, uint64_t node);
 
-/* Removes the contents of a deleted file some seconds later. A power failure may lose the line about the deletion, and
- * the file then needs its contents again. */
+/* Schedules the contents of a deleted file for removal in some seconds. They must stay until the log is synced, since a
+ * power failure could undo the deletion. */
 void contents_bury(struct contents *contents, uint64_t node);
 
-/* Removes some of the buried contents. Sync the log before, so that the deletions are final. */
+/* Removes some of the contents that contents_bury() has scheduled for removal. Sync the log first, so that the
+ * deletions are final. */
 void contents_sweep(struct contents *contents, int state);
 
 /* Finds the size of a file on the disk and the time of its last write. Returns false if it is not there. */
 bool contents_look(
 	struct contents *contents, int state, uint64_t node, uint64_t *size, int64_t *mtime_ns);
 
-/* Follows the log to another state directory: copies all contents there, and uses the copies from then on. A log that
- * already exists there may have files with the same numbers. So the copies are valid only for a log whose next new file
- * has a number of `since` or above, see contents_clean(). Returns 0 or an errno. */
+/* Copies all contents into the state directory `state` when the log moves there, and uses the copies from then on. A
+ * log that is already there may have files with the same numbers. So contents_clean() accepts the copies only once the
+ * log's next file number is at least `since`. Returns 0 or an errno. */
 int contents_move(struct contents *contents, int state, uint64_t since);
 
-/* Copies all contents in a state directory, with `since` added to the numbers of their files. The copies are valid under
- * the same condition. Returns 0 or an errno. */
+/* Copies all contents within a state directory, under their file numbers plus `since`. contents_clean() accepts the
+ * copies only once the log's next file number is at least `since`. Returns 0 or an errno. */
 int contents_raise(int state, uint64_t since);
 
-/* Buries the contents that `stays` rejects, and gives valid copies their final names. `next` is the number of the next
- * new file. If the log is `damaged`, a lost line may have named the rejected contents, so they are quarantined instead.
- * Returns how many were quarantined. */
+/* contents_clean() schedules for removal the contents of each file for which `stays` returns false. It also gives valid
+ * copies from contents_move() and contents_raise() their final names. `next` is the log's next file number. If the log
+ * is `damaged`, unwanted contents are quarantined instead, since a lost line may have named them. Returns how many were
+ * quarantined. */
 typedef bool contents_stays(const void *context, uint64_t node);
 unsigned contents_clean(struct contents *contents, int state, uint64_t next, bool damaged,
 	contents_stays *stays, const void *context);

@@ -7,20 +7,22 @@
 
 #include <stdbool.h>
 
-#define MARK_WORD 72           /* room for a word of the mark */
-#define MARK_SECOND "machine." /* begins the name of a state directory beside another machine's */
+#define MARK_WORD 72 /* the size of one field of the file "machine" */
+/* The start of a state directory's name, if another machine has already served the same mount point from this home. */
+#define MARK_SECOND "machine."
 
 /* How a state directory relates to this machine. */
 enum mark_match {
-	MARK_OTHER,     /* another machine's */
-	MARK_UNCERTAIN, /* shared, and only the user can tell */
-	MARK_CHANGED, /* this machine's under an earlier name or id, unless it has one that is MARK_OURS */
+	MARK_OTHER,     /* the directory belongs to another machine */
+	MARK_UNCERTAIN, /* the directory is shared, and only the user can tell whose it is */
+	/* The directory is this machine's under an earlier name or id, unless another directory is MARK_OURS. */
+	MARK_CHANGED,
 	MARK_OURS,
-	MARK_NONE, /* nothing suggests another machine */
+	MARK_NONE, /* the directory has no mark, and nothing suggests another machine */
 	MARK_MATCHES,
 };
 
-/* The contents of a mark. */
+/* The contents of a state directory's file "machine", which says which machine uses the directory. */
 struct machine_mark {
 	char key[MARK_WORD], boot[MARK_WORD], host[MARK_WORD];
 	bool shared; /* other machines are known to reach the directory */
@@ -29,11 +31,11 @@ struct machine_mark {
 /* Returns the mark that this machine would give the state directory `path`. */
 struct machine_mark mark_own(const char *path);
 
-/* Compares that with the mark of `path`, which it writes to `found`. Without a mark the host is "an unknown machine". It may
- * take a second if a daemon uses the directory. */
+/* Decides whether the state directory `path` belongs to this machine, and stores its mark in `found`. Without a mark,
+ * found->host is "an unknown machine". This may take a second if a daemon uses the directory. */
 enum mark_match mark_judge(const char *path, struct machine_mark *found);
 
-/* Marks the directory as this machine's. The caller has its lock. Warns if that fails. */
+/* Marks the state directory `path` as this machine's, and warns if that fails. The caller has the directory's lock. */
 void mark_write(const char *path);
 
 #endif

@@ -21,8 +21,8 @@ int64_t occupant_last(const char *path, char mountpoint[PATH_MAX]);
 bool occupant_is_here(int dir);
 
 /* Reports that another daemon uses the state directory `dir`, whose path is `path`, and says what to do. It suggests
- * another state directory only if that daemon serves a different mount point, since one mount point must not have two
- * sets of locks. */
+ * another state directory only if that daemon serves another mount point or machine, since one mount point must not
+ * have two sets of locks. */
 void occupant_refuse(int dir, const char *path, const char *mountpoint);
 
 #endif

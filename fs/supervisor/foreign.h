@@ -2,16 +2,17 @@
 #ifndef FS_FOREIGN_H
 #define FS_FOREIGN_H
 
-/* What becomes of such an option. */
+/* How loktfs treats a general mount option, one that is not Lokt's own. */
 enum foreign {
 	FOREIGN_UNKNOWN,
-	FOREIGN_IGNORED, /* nothing would change */
-	FOREIGN_FUSE,    /* libfuse and the kernel honour it */
+	FOREIGN_IGNORED, /* accepted and ignored, since it would change nothing */
+	FOREIGN_FUSE,    /* passed on to libfuse and the kernel */
 	FOREIGN_IDLE,    /* accepted, but without the effect that its user expects */
-	FOREIGN_REFUSED, /* contradicts what Lokt is, or has another spelling here */
+	FOREIGN_REFUSED, /* refused: Lokt cannot work with it, or spells it differently */
 };
 
-/* Looks up `option`, with its value. For FOREIGN_REFUSED `*why` is the reason. */
+/* Returns how to treat a general mount option, given as NAME or NAME=VALUE. For FOREIGN_REFUSED it stores the reason in
+ * `*why`. */
 enum foreign foreign_find(const char *option, const char **why);
 
 #endif

@@ -3,8 +3,8 @@
 #ifndef FS_HIDDEN_H
 #define FS_HIDDEN_H
 
-/* Warns the operator of what the mount at `mountpoint` hides, and of the processes that have files open there. `dir` is
- * the directory below, opened before the mount. */
+/* Warns the operator of the files that the mount at `mountpoint` hides, and of the processes that have them open. `dir`
+ * is the covered directory, opened before the mount. */
 void hidden_warn(int dir, const char *mountpoint);
 
 #endif

@@ -13,17 +13,19 @@
 #include "options.h"
 
 struct progress {
-	struct chain_head line; /* the last one; `seq` is 0 if no log could be written */
-	uint64_t end;           /* the offset behind that line */
-	uint64_t tokens;        /* above every token granted by then; 0: not known */
+	struct chain_head line; /* the log's last line; its `seq` is 0 if no log could be written */
+	uint64_t end;           /* the log offset at which the last line ends */
+	uint64_t tokens;        /* a number above every token granted so far; 0 if not known */
 	int64_t wall_ms;        /* when the note was written */
 };
 
-/* Notes that the log has come to `seen`, or removes the note for a host of a cluster. `below` is the directory below the
- * mount, or -1. A failure is not reported: served_note() warns of the same. */
+/* Records at the mount point that the log has reached the line `seen`. For a cluster's host it removes that record
+ * instead. `below` is a descriptor of the directory that the mount covers, or -1. A failure is not reported, since
+ * served_note() warns of it. */
 void progress_write(const struct options *options, int below, const struct seen *seen);
 
-/* Reads the note. Nothing may be mounted at the mount point. Returns false if there is none for this state directory. */
+/* Reads what progress_write() has recorded. Returns false if there is no record for this state directory. Call it only
+ * while nothing is mounted at the mount point. */
 bool progress_read(const struct options *options, struct progress *progress);
 
 #endif

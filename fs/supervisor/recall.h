@@ -6,13 +6,14 @@
 
 #include "options.h"
 
-#define RECALL_NONE 3 /* the exit code if the options do not come from a note */
+#define RECALL_NONE 3 /* the exit code of recall_print() if it has used no saved options */
 
-/* Notes the options. A failure is not reported, and leaves no note. */
+/* Saves the mount's options in its state directory. A failure is not reported, and leaves no saved options. */
 void recall_note(const struct options *options);
 
-/* Prints the options for another mount there. Its state directory is the given one, else this machine's last one, else a new one. The other
- * options are the given ones, else those that this directory has noted. Returns 0, RECALL_NONE, or 1 after a message. */
+/* Prints the options with which to mount this mount point again. The state directory is the given one, or else this
+ * machine's last one, or else a new one. If no other options are given, it prints those saved in that directory.
+ * Returns 0, RECALL_NONE if it has used no saved options, or 1 after a message. */
 int recall_print(const struct options *options);
 
 #endif

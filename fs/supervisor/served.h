@@ -68,8 +68,9 @@ int served_detach(int below);
 bool served_same_place(const char *one, const char *other);
 
 /* Writes the path under which a mount point is recorded, so that a later mount finds its state directory. This is
- * `mountpoint`, which is already resolved, except that a symbolic link at ~/.local/mnt is put back into the path.
- * Returns true if the mount point lies in ~/.local/mnt of a user other than root. */
+ * `mountpoint`, which is already resolved, except that a symbolic link at ~/.local/mnt is put back into the path. So a
+ * mount keeps its state if a link replaces that folder, or the reverse. Returns true if the mount point lies in
+ * ~/.local/mnt of a user other than root. */
 bool served_path(const char *mountpoint, char path[PATH_MAX]);
 
 /* Returns true if the mount point's extended attributes may be lost while the state directory survives. That is so on a

@@ -7,9 +7,10 @@
 
 #include "options.h"
 
-/* Warns of such a loss, and leaves a note (watermark.h) for the server and for lokt doctor. The directory must be
- * locked, and nothing may be mounted yet. `made`: it did not exist before this start. Returns false, after a message, if
- * the directory cannot be listed, or tokens cannot be made to jump. */
+/* Warns if the log was deleted or replaced since the last mount, and leaves a note (watermark.h) for the server and for
+ * lokt doctor. The state directory must be locked, and nothing may be mounted yet. `made` is true if this start has
+ * created the directory. Returns false after a message if the directory cannot be listed, or if the note, which makes
+ * tokens skip ahead, cannot be written. */
 bool state_loss_check(const struct options *options, bool made);
 
 #endif

@@ -24,20 +24,21 @@ struct descriptor {
 struct descriptors {
 	struct text found;
 	size_t next;
-	bool complete; /* false if the process may have others, which cannot be seen */
-	bool passed;   /* descriptors are on their way to it through a socket */
+	bool complete; /* false if the process may have further descriptors that cannot be seen */
+	bool passed;   /* true if descriptors wait to be received on a socket of the process */
 };
 
 /* Lists the descriptors of all threads of a process that are on one of `mounts`. The list is incomplete if there are
  * more than `most`. A process that has ended has none. The caller frees the list with descriptors_finish(). */
 struct descriptors descriptors_of(int32_t pid, const struct mounts *mounts, size_t most);
 
-/* Reads the next entry. Returns false at the end. */
+/* Reads the next descriptor from a result of descriptors_of(). Returns false at the end. */
 bool descriptors_next(struct descriptors *list, struct descriptor *descriptor);
 
 void descriptors_finish(struct descriptors *list);
 
-/* Returns the inode that a descriptor's link leads to now, or 0. It can block: call it only in an inspection. */
+/* Returns the inode that the link /proc/PID/fd/N leads to now, or 0. It can block, so call it only through
+ * inspect(). */
 uint64_t descriptor_inode(const char *link);
 
 #endif

@@ -7,18 +7,20 @@
 
 #include "sample.h"
 
-/* Describes the files to look for. With a device alone every use counts, also a mount that only the process sees. */
+/* Describes the files whose users fuser_find() looks for. If only `device` is set, a process also counts if its mount
+ * namespace has that file system. */
 struct fuser {
-	const char *device; /* of the file system, as /proc/PID/mountinfo writes it: "0:53" */
-	const char *below;  /* files that are open below this directory; NULL: wherever */
-	uint64_t inode;     /* this file alone; 0: any */
+	const char *device; /* the file system's device, as in /proc/PID/mountinfo: "0:53" */
+	const char *below;  /* if not NULL, only files below this directory count */
+	uint64_t inode;     /* if not 0, only the file with this inode counts */
 };
 
-/* Adds each process that uses it to `found`, as "pid 12 (bash)", but for this one. Returns the first of them; 0 if there
- * is none. The files of other users' processes are seen by root alone. */
+/* Adds to `found` each other process that uses the files described by `fuser`, as "pid 12 (bash)". Returns the first
+ * such pid, or 0 if there is none. Only root sees the files of other users' processes. */
 int32_t fuser_find(const struct fuser *fuser, struct sample *found);
 
-/* Writes the device that an open file is on. Returns its inode; 0 if that cannot be told. */
+/* Writes the device of the open file `fd` into `device`, as "0:53". Returns the file's inode, or 0 if fstat(2)
+ * fails. */
 uint64_t fuser_device(int fd, char device[32]);
 
 #endif

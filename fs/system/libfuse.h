@@ -13,7 +13,7 @@ struct fuse_lowlevel_ops;
 struct fuse_req;
 struct fuse_session;
 
-/* The arguments of a new session. */
+/* The arguments for a new FUSE connection, which libfuse calls a session. */
 struct libfuse_setup {
 	const struct fuse_lowlevel_ops *ops;
 	void *userdata;      /* for fuse_req_userdata() */
@@ -29,18 +29,18 @@ struct libfuse_open {
 	bool noflush;    /* close(2) sends no FLUSH, since Linux 5.16 */
 };
 
-/* Creates a session and mounts it. Returns NULL if that fails; libfuse_error() has the reason. */
+/* Creates a FUSE connection and mounts it. Returns NULL if that fails; libfuse_error() has the reason. */
 struct fuse_session *libfuse_mount(const struct libfuse_setup *setup, const char *mountpoint);
 
-/* Returns the last message of libfuse about the session that was created last. */
+/* Returns libfuse's last message about the newest FUSE connection. */
 const char *libfuse_error(void);
 
-/* Creates a session on the descriptor of an existing mount; fuse_session_destroy() closes the descriptor. Later messages
- * of libfuse are logged. Returns NULL after a message. */
+/* Creates a FUSE connection on the descriptor of an existing mount; fuse_session_destroy() closes the descriptor. Later
+ * messages of libfuse are logged. Returns NULL after a message. */
 struct fuse_session *libfuse_adopt(const struct libfuse_setup *setup, int fd);
 
-/* Gives a session the INIT request that it needs before any other. That request offers no features, so libfuse starts no
- * threads for io_uring, whatever the environment says. The kernel discards the reply. */
+/* Feeds libfuse a made-up INIT request, which it needs before any other. That request offers no features, so libfuse
+ * starts no threads for io_uring, whatever the environment says. The kernel discards the reply. */
 void libfuse_greet(struct fuse_session *session);
 
 /* Passes a request to libfuse, which calls its operation. If libfuse has no memory for the request, this waits and
@@ -54,8 +54,8 @@ int libfuse_reply_open(struct fuse_req *req, const struct libfuse_open *file);
 int libfuse_reply_create(struct fuse_req *req, const struct fuse_entry_param *entry,
 	const struct libfuse_open *file);
 
-/* Tests the installed libfuse: a session on a pair of sockets must reply to an OPEN correctly. No mount is involved.
- * `options` is as in struct libfuse_setup. Returns false after a message. */
+/* Tests the installed libfuse: a FUSE connection on a pair of sockets must reply to an OPEN correctly. No mount is
+ * involved. `options` is as in struct libfuse_setup. Returns false after a message. */
 bool libfuse_try(const char *options);
 
 #endif

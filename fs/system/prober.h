@@ -8,20 +8,24 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#define ROLE_PROBE "--probe" /* the first argument of that process; the path follows */
+/* The first argument of loktfs when it runs as the prober; the path follows. */
+#define ROLE_PROBE "--probe"
 
 struct prober {
-	pid_t pid; /* 0: none is running */
+	pid_t pid; /* the helper process; 0 if none is running */
 	int fd;    /* readable when prober_take() has a result */
 };
 
-/* Asks for a look-up, and starts the process if need be. `path` is the same each time. Returns 0 or an errno. */
+/* Asks the helper process to look up `path`, and starts that process if necessary. `path` must be the same in each
+ * call. Returns 0 or an errno. */
 int prober_ask(struct prober *prober, const char *path);
 
-/* Returns the nanoseconds of the modification time that the kernel has after the look-up, or a negative errno. */
+/* Reads the result of prober_ask(). Returns the nanoseconds field of the file's modification time as the kernel now has
+ * it, or a negative errno. */
 int32_t prober_take(struct prober *prober);
 
-/* Runs that process, until the server is gone. Returns its exit code. */
+/* Runs as the helper process, and looks up `path` at each prober_ask(), until the server is gone. Returns the
+ * exit code. */
 int prober_run(const char *path);
 
 #endif

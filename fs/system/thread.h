@@ -7,7 +7,8 @@
 /* Runs `work` in a detached thread that takes no signals. Returns false if no thread can be started. */
 bool thread_start(void *(*work)(void *), void *context);
 
-/* Closes a descriptor in such a thread. If none can be started, or too many descriptors wait for it, closes it here. */
+/* Closes a descriptor in a background thread. If no thread can be started, or too many descriptors are queued, closes
+ * it at once. */
 void thread_close(int fd);
 
 #endif

@@ -18,7 +18,7 @@ struct worker {
 /* Starts the worker's thread, with all signals blocked. Returns false, with errno set, if that fails. */
 bool worker_init(struct worker *worker);
 
-/* Waits for the job, and ends the thread. */
+/* Waits until the worker has finished any job, and ends its thread. */
 void worker_finish(struct worker *worker);
 
 /* Has an idle worker run job(context). The caller must not touch the job's data until worker_await() has returned true. */

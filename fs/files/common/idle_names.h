@@ -1,10 +1,10 @@
 /* Frees the inodes of names that are no longer used. The kernel sends FORGET only when it is short of memory, and a
  * server that crashes may lose a FORGET.
  *
- * A scan begins when the table of inodes has grown by IDLE_BATCH. The scan visits each inode once, and frees those that
- * no open file, waiter or request has used since the previous scan. Linux 6.18 and later are asked to drop such a name,
- * and the inode stays if they cannot. An older kernel keeps the name, gets ESTALE when it uses the name, and looks it up
- * again. See fact 38 in fs/FUSE.md. */
+ * A scan begins when the table of inodes has grown by an eighth plus IDLE_BATCH. The scan visits each inode once, and
+ * frees those that no open file, waiter or request has used since the previous scan. Linux 6.18 and later are asked to
+ * drop such a name, and the inode stays if they cannot. An older kernel keeps the name, gets ESTALE when it uses the
+ * name, and looks it up again. See fact 38 in fs/FUSE.md. */
 #ifndef FS_IDLE_NAMES_H
 #define FS_IDLE_NAMES_H
 

@@ -13,30 +13,36 @@
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/request.h"
 
-/* A request at the gate. request_type::done gets the error if the gate fails it. */
+/* A request for a lock or a lease that is checked against this host's lost holds. If the check fails the request,
+ * request_type::done gets the error. */
 struct entrant {
 	struct request *request;
 	const struct spec *spec;
-	uint32_t wait; /* its entry, see carry_wait; 0: a lease that cannot wait */
+	/* The index of the request's carry_wait; 0 for a lease request that cannot wait. */
+	uint32_t wait;
 	bool lease;
-	/* Sends it to the engine, for the first time or again. The spec has the rest of its timeout. */
+	/* Sends the request to the engine, for the first time or again. The timeout in `spec` is the time that the
+	 * request has left. */
 	void (*ask)(struct daemon *daemon, struct request *request, const struct spec *spec);
 };
 
-/* Makes the index in daemon::parking. */
+/* Initializes daemon::parking.gates, the index of the opens and lease requests that wait outside the engine. */
 void gates_init(struct daemon *daemon);
 
-/* Sends a new request to the engine, parks it, or fails it. */
+/* Sends a new request to the engine. If a lost hold is in its way or the host has no session, the request may wait on
+ * this host instead, or fail. */
 void gate_enter(struct daemon *daemon, const struct entrant *entrant);
 
-/* Returns true if gate_retake() may want an answer. That saves reading the spec again. */
+/* Returns false if gate_retake() need not be called for the engine's answer `err`. The caller can then skip parsing the
+ * request's spec again. */
 bool gate_may_retake(const struct daemon *daemon, const struct request *request, enum err err);
 
-/* Takes back a waiter whose session has ended, or a request whose grant conflicts with a lost hold. It then ends that grant, and
- * parks or fails the request. Returns false if the answer stands. */
+/* Intercepts the engine's answer `err` if a waiter's session has ended, or if a grant conflicts with a lost hold. It
+ * withdraws any such grant, and has the request wait on this host or fail. Returns false if the answer stands. Call it
+ * only if gate_may_retake() is true. */
 bool gate_retake(struct daemon *daemon, const struct entrant *entrant, enum err err);
 
-/* Interrupts a request, whether it is parked or has the claim `id`. */
+/* Interrupts a request that waits on this host, or else the claim `id` in the engine. */
 void gate_interrupt(struct daemon *daemon, const struct request *request, uint64_t id);
 
 /* Refuses an open as refuse() does, and names the lost hold that was in its way, if any. */

@@ -11,38 +11,45 @@
 
 struct note_key;
 
-/* lock_note::file of a hold in locks/ is a hash of its name with this bit. It has a note for each name, and there for each of its numbers. */
+/* For a hold in locks/, lock_note::file is a hash of the lock's name with this bit set. Such a hold has a note for each
+ * of its names, and in a pool for each slot number. */
 #define NOTE_NAMED (1ULL << 63)
 #define NOTE_NO_SLOT UINT32_MAX
 
 /* A lock that a local process was granted and has not given up. */
 struct lock_note {
-	uint64_t file;      /* as locker::file, or see NOTE_NAMED */
-	uint64_t fh, owner; /* as in struct lock_call */
-	/* On a file, HOLD_OPEN means that a server without notes granted it. It then counts as exclusive. */
+	/* The locked file's number, or a hash of a lock's name (see NOTE_NAMED). */
+	uint64_t file;
+	uint64_t fh, owner; /* the FUSE file handle, and the lock owner of fcntl(2) */
+	/* The kind of lock. For a file in run/ or files/, HOLD_OPEN means that the kind is unknown, since an older
+	 * server granted the lock. It then counts as exclusive. */
 	enum hold_kind kind;
 	bool shared;
 	uint32_t session, uid;
 	struct process_id process;
-	struct range part;    /* an owner has one note for each of its ranges */
-	uint32_t slots, slot; /* of a hold in locks/: spec::slots, and its number or NOTE_NO_SLOT */
-	uint32_t take;        /* of the same: how many slots the note stands for */
+	/* The locked byte range; each range of a lock owner has its own note. */
+	struct range part;
+	/* For a hold in locks/: the size of the pool, and the held slot's number or NOTE_NO_SLOT. */
+	uint32_t slots, slot;
+	uint32_t take; /* for a hold in locks/: how many slots this note stands for */
 };
 
 /* Returns the lock that a note in the carry stands for. */
 struct lock_note note_read(const union carry_entry *entry);
 
-/* Adds a note. Returns its entry, or NULL if the table of open files is full. */
+/* Records a granted lock in the carry's table of open files. Returns the new entry, or NULL if that table is full. */
 union carry_entry *note_write(struct daemon *daemon, const struct lock_note *note);
 void note_remove(struct daemon *daemon, union carry_entry *entry);
 
-/* Takes over the notes of the previous server, once its open files are revived. */
+/* Indexes the lock notes that the previous server left in the carry, and drops those whose file is no longer open. Call
+ * it once the open files are revived. */
 void notes_revive(struct daemon *daemon);
 
-/* Steps through the lost notes behind a key, up to the file `last`. Returns NULL at the end. */
+/* Iterates over the notes of locks that were lost with a session. Returns the first note after the key `*at`, and
+ * advances `*at`. Returns NULL once no such note has a lock_note::file up to `last`. */
 const union carry_entry *lost_next(const struct daemon *daemon, struct note_key *at, uint64_t last);
 
-/* Calls a function for each lost lock. */
+/* Calls `visit` for each lock that was lost with a session, and that its holder has not given up. */
 void lost_locks_visit(const struct daemon *daemon,
 	void (*visit)(const struct lock_note *note, void *context), void *context);
 

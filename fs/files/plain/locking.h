@@ -5,7 +5,7 @@
 
 #include "file_lock.h"
 
-/* Handles a call that asks for a lock through an open file. Replies once, now or later. */
+/* Handles a flock(2) or fcntl(2) call that asks for a lock. Replies once, now or later. */
 void locking_begin(struct daemon *daemon, fuse_req_t req, const struct lock_call *call);
 
 #endif

@@ -6,34 +6,41 @@
 #include "file_lock.h"
 #include "fs/files/lost/note.h"
 
-/* Notes the lock that a call has been granted. It replaces the earlier lock of the same owner on those bytes. */
+/* Records in the carry the lock that a flock(2) or fcntl(2) call was granted. It replaces the same lock owner's earlier
+ * lock on those bytes. */
 void note_add(struct daemon *daemon, const struct lock_call *call, uint32_t uid,
 	struct process_id process);
 
-/* Remove the bytes that an unlock or a FLUSH frees, and the notes of an open file at its last close. */
+/* notes_unlock() removes from the recorded locks the bytes that an unlock or a FLUSH frees. notes_release() removes all
+ * recorded locks of an open file, at its last close. */
 void notes_unlock(struct daemon *daemon, const struct lock_call *call);
 void notes_release(struct daemon *daemon, const struct carry_file *file);
 
-/* Returns true if the owner of a call has a lock on its file from the present session. */
+/* Returns true if the call's lock owner has a lock on the file that was granted in the host's present session. */
 bool note_is_current(const struct daemon *daemon, const struct lock_call *call);
 
-/* Returns true if it has one from an earlier session. */
+/* Returns true if the call's lock owner has a lock on the file that was lost with an earlier session. */
 bool note_is_lost(const struct daemon *daemon, const struct lock_call *call);
 
-/* Removes the notes of locks that were broken, and completes those of kind HOLD_OPEN. Call it after the engine has stepped. */
+/* Compares this host's notes of file locks with the engine. Removes the notes of locks that were broken, and makes
+ * those from notes_guess() exact. Call it after the engine has stepped. */
 void notes_check(struct daemon *daemon);
 
-/* Removes the notes of a call's owner if the engine shows that its lock has ended within the session. */
+/* Removes the notes of the call's lock owner that are from the present session, if the engine no longer has that
+ * lock. */
 void note_check(struct daemon *daemon, const struct lock_call *call);
 
-/* Notes the locks that a server without notes has granted. Call it after notes_revive(). */
+/* Records the file locks that an older server has granted without recording them. Each counts as an exclusive lock of
+ * the whole file. Call it after notes_revive(). */
 void notes_guess(struct daemon *daemon);
 
-/* Finds a lost lock of another owner that conflicts with a call. Returns false if there is none. */
+/* Finds a lock that another lock owner has lost with a session, and that conflicts with `call`. Returns false if there
+ * is none. */
 bool lost_lock_find(
 	const struct daemon *daemon, const struct lock_call *call, struct lock_note *found);
 
-/* Returns true if a call must fail because its owner has lost a lock and not unlocked it. The rule is that of file_bars(). */
+/* Returns true if a lock call must fail because its lock owner has lost a lock on the file and not unlocked it. Only a
+ * whole-file lock may replace a lost whole-file lock, see file_bars(). */
 bool lost_lock_bars(const struct daemon *daemon, const struct lock_call *call);
 
 #endif

@@ -4,7 +4,8 @@
 
 #include "fs/files/common/daemon.h"
 
-/* Writes the member "lost_locks" of a status, or nothing if there are none. `name` is that of one lock, or NULL for all. */
+/* Writes the JSON member "lost_locks" of a status, or nothing if no lock is lost. `name` selects one lock, and NULL
+ * selects all. */
 void lost_locks_view(const struct daemon *daemon, const char *name, struct text *text);
 
 #endif

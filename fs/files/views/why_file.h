@@ -5,7 +5,8 @@
 #include "core/base/text.h"
 #include "fs/system/fuse.h"
 
-/* Writes the line of "why" for the process that reads the file with `req`. Writes nothing if that process was never refused. */
+/* Writes the line of "why" for the process that reads the file with `req`. Writes nothing if refusal_find() has no
+ * refusal for that process. */
 void why_render(fuse_req_t req, struct text *text);
 
 #endif

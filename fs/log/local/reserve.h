@@ -78,8 +78,8 @@ void reserve_report(struct disk *disk, uint64_t dropped);
 /* Returns true if so little of the disk is free that the log should stop growing. */
 bool reserve_disk_is_low(const struct disk *disk);
 
-/* Returns true if the log's existing files are long enough to store a larger checkpoint of the engine's state. That
- * state may then grow even on a full disk. */
+/* Returns true if the engine's state may grow even on a full disk. It may unless the log continues in reused files that
+ * are too short for a larger checkpoint. */
 bool reserve_fits_more(const struct disk *disk);
 
 #endif
