@@ -50,7 +50,7 @@ void holds_recover(struct engine *engine, const struct event *event, struct effe
 		leases_by_wall(engine);
 		cooldowns_by_wall(engine);
 	}
-	if (!event->same_boot && engine->run.entries.root)
+	if (!event->same_boot && !event->run_is_new && engine->run.entries.root)
 		effects_record(fx, RECORD_CLEAR, event->now.wall_ms)->count =
 			node_clear(engine, &engine->run);
 	if (!event->trusted && engine->next_token < engine->token_limit)

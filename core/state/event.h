@@ -161,6 +161,7 @@ struct event {
 	uint32_t mount_uid; /* the owner of the mount that asks */
 	uint32_t outcome;   /* that the holder has reported, as in outcome.h */
 	bool trusted, same_boot, keep;
+	bool run_is_new; /* run/ was emptied in this boot already, and has been used since */
 	bool everywhere; /* the waits of all hosts end */
 	bool commits;    /* the host's own events must be committed too */
 	bool unlogged;   /* its host cannot write the log: whatever must be logged gets ERR_LOG */

@@ -205,6 +205,7 @@ static struct event recover_event(const struct host *host)
 	struct event event = {.kind = EVENT_RECOVER};
 
 	event.same_boot = strcmp(found->boot, host->journal.boot) == 0;
+	event.run_is_new = strcmp(found->files_boot, host->journal.boot) == 0;
 	event.trusted = !found->damaged && (event.same_boot || !found->boot[0]);
 	if (found->damaged ||
 		host->journal.disk.count == 0) /* what is lost may have granted any token */

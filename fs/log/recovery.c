@@ -30,7 +30,8 @@ struct reading {
 	struct chain_head seen; /* of the log, by somebody: it must have got this far */
 	/* The same, by the server before; its `seq` is 0 if there was none. */
 	struct chain_head known;
-	int64_t wall_ms; /* of the last line */
+	int64_t wall_ms;           /* of the last line */
+	char boot[DETAIL_MAX + 1]; /* of the last line that names one */
 };
 
 static int part_replay(void *context, const struct record *part)
@@ -50,6 +51,10 @@ static void line_note(struct reading *reading, const struct record *record)
 	}
 	if (record->kind == RECORD_CORRUPT_BREAK) /* and no checkpoint came after it */
 		recovery->damaged = true;
+	if (record->boot[0])
+		strcpy(reading->boot, record->boot);
+	if (record->kind == RECORD_CREATE)
+		strcpy(recovery->files_boot, reading->boot);
 	if (record->mount[0])
 		strcpy(recovery->mount, record->mount);
 	if (record->kind == RECORD_START || record->kind == RECORD_CHECKPOINT)

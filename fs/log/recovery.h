@@ -34,6 +34,9 @@ struct recovery {
 	uint64_t ahead_ms; /* how far the last line's time lies ahead of this machine's clock */
 	int64_t last_ms;   /* that time, since 1970; 0: there is no line */
 	uint64_t took_ms;
+	/* The boot in which the last file was created; empty: none since the checkpoint. It is later than `boot` if a daemon
+	 * could not write a checkpoint after a reboot. */
+	char files_boot[DETAIL_MAX + 1];
 	bool no_memory;
 };
 

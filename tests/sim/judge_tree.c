@@ -111,8 +111,12 @@ static void cleared(uint64_t seq)
 	for (unsigned i = 0; i < world->judge.n_tree_names; i++) {
 		struct tree_name *name = &world->judge.tree_names[i];
 
-		if (name->place == AT_RUN && !name->ended_seq)
-			name->ended_seq = seq;
+		if (name->place != AT_RUN || name->ended_seq)
+			continue;
+		if (!is_gone(name))
+			fail("line %llu clears run/%s, which was made in this boot",
+				(unsigned long long)seq, name->text);
+		name->ended_seq = seq;
 	}
 }
 
