@@ -18,7 +18,7 @@ foreach name : [
   'epoll_ctl', 'epoll_wait', 'clock_gettime', 'time', 'uname', 'getpid', 'geteuid', 'getegid',
   'setrlimit64', 'closefrom', 'exit', '_exit', 'usleep', 'memfd_create', 'mmap64', 'munmap', 'memcpy',
   'syscall', 'ioctl', 'proc_is_ours', 'stat_read', 'proc_open', 'inspect',
-  'proc_group', 'proc_has_thread', 'proc_descriptors', 'user_ask', 'user_name', 'clock_boot_id', 'message',
+  'proc_group', 'proc_has_thread', 'proc_descriptors', 'user_ask', 'user_name', 'clock_boot_id', 'journal_begin', 'message',
   'mountpoint_unmount', 'mountpoint_identity', 'mountpoint_number',
   'mountpoint_namespace', 'search_process', 'search_sees', 'search_all', 'closes_watch',
   'closes_next', 'closes_finish', 'pthread_create', 'pthread_join', 'pthread_tryjoin_np', 'thread_close']
@@ -43,7 +43,7 @@ if sim_plain
   test('sim', lokt_sim, args: ['--seeds', '1-72'], suite: ['proof', 'background'], timeout: 3600)
   # Each of these has failed in a search.
   foreach seed : [152, 176, 183, 196, 219, 258, 277, 312, 385, 1000015, 1000034, 1000042, 1000043, 1000055, 1000079, 1000163, 1000196, 1000228,
-      98764999602952, 98764999606782, 98764999607025, 98764999607753,
+      98764999602952, 98764999606782, 98764999607025, 98764999607579, 98764999607753,
       2000061, 2100070, 2100305, 2100630, 2302648, 2332617, 2404605, 2422569, 2444944, 7310000174,
       57167708537445, 758419706244394, 643993666689505, 724302521568449, 91827364500026, 91827364500089,
       48151623400353, 48151623400677, 48151623400765, 612290000641, 95039286200597, 77120453100164, 88120000216,

@@ -101,9 +101,6 @@ static void after_death(enum end how)
 		schedule_boot();
 		judge_power();
 	}
-	/* The next server of this boot reads the wall clock again, which may have been set. */
-	if (world->judge.booting && how != END_POWER)
-		judge_boot();
 	death_plan();
 }
 

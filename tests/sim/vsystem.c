@@ -10,6 +10,7 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
+#include "fs/log/journal.h"
 #include "judge.h"
 #include "kernel.h"
 #include "life.h"
@@ -17,6 +18,18 @@
 #include "stores.h"
 #include "story.h"
 #include "vdisk.h"
+
+int __real_journal_begin(struct journal *journal, bool again, bool same_boot);
+int __wrap_journal_begin(struct journal *journal, bool again, bool same_boot);
+
+/* Each server reads the wall clock here, until a boot has its first checkpoint. The clock may have been set since the
+ * server began, since one that follows a crash reads requests first. */
+int __wrap_journal_begin(struct journal *journal, bool again, bool same_boot)
+{
+	if (world->judge.booting)
+		judge_boot();
+	return __real_journal_begin(journal, again, same_boot);
+}
 
 int __wrap_close(int fd)
 {
