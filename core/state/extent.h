@@ -27,8 +27,9 @@ struct extent {
 	/* The bytes that the last request newly locked or made exclusive, kept in case that request is withdrawn. Each
 	 * range's mode encodes the earlier state: MODE_SHARED means shared, and MODE_EXCLUSIVE means not locked. */
 	struct range_set gain;
-	uint64_t gained_by; /* id of the request that locked the bytes in `gain` */
-	uint64_t *handles;  /* heap array of the hold's open files, except locker::handle */
+	/* The id of the last request, which newly locked the bytes in `gain` or made them exclusive. */
+	uint64_t gained_by;
+	uint64_t *handles; /* heap array of the hold's open files, except locker::handle */
 	uint32_t n_handles, fallback_handles;
 	uint32_t extra; /* ranges and open files beyond the first; counts towards LIMIT_HOLDS */
 };

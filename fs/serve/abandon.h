@@ -8,7 +8,7 @@
 struct daemon;
 struct resents;
 
-/* Replies to each unanswered request of the previous server whose bytes are lost, which is any that is not in `known`.
+/* Replies to the lost requests. A request is lost if the previous server left it unanswered and `known` has no copy of it.
  * Closes and unlocks are carried out. An open that waited begins again, at the end of the queue and with its whole
  * timeout. A file lock succeeds if its grant is logged, and other requests fail. */
 void requests_abandon(struct daemon *daemon, const struct resents *known);

@@ -45,8 +45,8 @@ struct process {
 	uint64_t signals; /* a bit for each pending signal */
 };
 
-/* How guard holds its lock: by a hold on a single host or in a cluster, or by the lease of --grace or of
- * --under-lease. */
+/* How guard holds its lock. BY_HOLD uses an open descriptor on a single host, and BY_CLUSTER_HOLD uses one in a cluster.
+ * BY_GRACE uses the lease that guard --grace takes in a cluster. BY_SUBLEASE uses an existing lease (--under-lease). */
 enum holding { BY_HOLD, BY_CLUSTER_HOLD, BY_GRACE, BY_SUBLEASE, HOLDINGS };
 
 enum fault {

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # A host that was down during the cluster's upgrade starts its old daemon again. The daemon is refused if the cluster now
-# has a newer version of the rules. Otherwise it serves, and its own upgrade costs no lock.
+# uses a newer protocol version (.cluster.rules in status.json) than the daemon knows. Otherwise the daemon serves, and
+# no lock is lost when it is upgraded.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1

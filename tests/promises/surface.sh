@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # The public surface of the first release: runs each of its commands, flags, options and files once, on private
-# mounts, and reports every one that is missing, refused or gives another result.
+# mounts, and reports every one that is missing or does not behave as promised.
 #
 #	surface.sh PREFIX
 #
 # PREFIX is a build directory, or an installation with sbin/loktfs, bin/lokt and share/.
 #
-# More than was promised is never an error: flags, members and files may be added. A refusal is checked only where
-# programs rely on it, since later versions may accept more. README.md lists what this script does not reach.
+# More than was promised is never an error: flags, JSON members and files may be added. Later versions may also
+# accept more input, so the script expects an error only where programs rely on that error.
+# README.md lists what this script does not reach.
 # Exit: 0 all promises hold · 1 one does not · 77 not root.
 # shellcheck disable=SC2086,SC2206 # flags and members are lists of words
 set -u

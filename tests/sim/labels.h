@@ -9,8 +9,9 @@
  * holds. Other seeds draw no random number for these features. */
 bool labels_are_used(void);
 
-/* If labels_are_used(), copies a lock's `spec` into `text`, randomly adds the option `ignore` or `frozen=wait`, and returns
- * the copy. Otherwise returns `spec`. */
+/* Returns `spec` if this seed uses no freeze labels, see labels_are_used(). Otherwise returns a copy of `spec` in `text`.
+ * The copy may randomly get the option `ignore=LABEL`, which bypasses the freezes with that label. If the request can
+ * wait, the copy may also get `frozen=wait`. `place` is where `spec` is opened, which decides whether it waits by default. */
 const char *spec_with_pass(const char *spec, enum place place, char text[TEXT]);
 
 /* If labels_are_used(), sometimes has `thread` set or lift a freeze, or give a hold a reason. Returns false if it started

@@ -1,5 +1,5 @@
-/* Keeps a record (struct trace) for each file, which says how far back a load must read the incremental checkpoints to
- * get the whole file. See series.h. */
+/* A delta (incremental checkpoint) may store only parts of a file, so a file can be spread over several deltas. For each
+ * file, a struct trace records how far back a host must read the deltas to get the whole file. See series.h. */
 #include <stdlib.h>
 
 #include "core/state/node.h"

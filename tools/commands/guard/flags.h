@@ -22,7 +22,7 @@ struct guard {
 	bool quiet, reenter, under_lease, no_fork, exclusive;
 	/* The argv that runs the value of -c in a shell: $SHELL, "-c", the value, NULL. */
 	char *shell[4];
-	uint64_t refused; /* the exit code when the lock is not granted */
+	uint64_t refused; /* the exit code if the lock is held or frozen, or the wait times out */
 };
 
 /* Parses and checks guard's command line into `guard`. It does not look for the mount. Returns true to continue, or false

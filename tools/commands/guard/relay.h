@@ -5,7 +5,8 @@
  * descendants. The witness is a dummy process that gets the same signals as the command, see witness.h.
  *
  * The table shows which of guard, the warden and the witness receive a signal, depending on where it was sent. The last
- * column is the relay's conclusion: no process of the job got the signal, only guard's process group did, or all did.
+ * column is the relay's conclusion about which processes of the job got the signal. REACH_NONE means none of them,
+ * REACH_GROUP means those in guard's process group, and REACH_ALL means all of them.
  *
  *	sent to                                    guard  warden  witness  reach
  *	guard, or all processes named lokt         yes    maybe   no       REACH_NONE
