@@ -32,6 +32,7 @@ struct reading {
 	struct chain_head known;
 	int64_t wall_ms;           /* of the last line */
 	char boot[DETAIL_MAX + 1]; /* of the last line that names one */
+	bool rejected;             /* the engine may have parts of a line that does not count */
 };
 
 static int part_replay(void *context, const struct record *part)
@@ -111,6 +112,7 @@ static size_t lines_replay(struct reading *reading, const char *data, size_t len
 
 		if (err != OK) {
 			chain->head = before;
+			reading->rejected = true;
 			reading->recovery->no_memory = err == ERR_NO_MEMORY;
 			break;
 		}
@@ -128,6 +130,7 @@ static bool reading_begin(struct reading *reading)
 	*reading->recovery = (struct recovery){.damaged = reading->recovery->damaged};
 	engine_destroy(*reading->engine);
 	*reading->engine = engine_create();
+	reading->rejected = false;
 	chain_init(reading->chain);
 	if (*reading->engine)
 		return true;
@@ -177,6 +180,13 @@ static bool last_replay(struct reading *reading, struct disk *disk, const char *
 	}
 	if (data)
 		good = lines_replay(reading, data, len);
+	if (reading->rejected && !reading->recovery->no_memory) { /* again, without that line */
+		if (!reading_begin(reading)) {
+			free(data);
+			return false;
+		}
+		good = lines_replay(reading, data, good);
+	}
 	if (reading->recovery->no_memory) { /* the log is good: do not set it aside for that */
 		message(LOG_ERR, "cannot read the log: not enough memory");
 		free(data);
@@ -236,7 +246,6 @@ bool recover(struct disk *disk, const struct known *known, struct engine **engin
 	*recovery = (struct recovery){.damaged = disk->damage.blind && known->head.seq == 0};
 	if (known->head.seq > reading.seen.seq)
 		reading.seen = known->head;
-	/* A rejected checkpoint leaves parts of itself in the engine, so each attempt starts with a new one. */
 	for (bool done = false; !done;) {
 		if (!reading_begin(&reading))
 			return false;
