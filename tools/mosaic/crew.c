@@ -5,6 +5,7 @@
 #include <signal.h>
 #include <stdint.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -16,7 +17,7 @@
 #define PATIENCE_MS 3000
 
 /* In the new process. The coordinator's blocked signals are the worker's to hear again. */
-static _Noreturn void crew_work(const struct mosaic *mosaic, uint64_t index)
+static _Noreturn void crew_work(const struct crew *crew, const struct mosaic *mosaic)
 {
 	sigset_t none;
 
@@ -24,19 +25,23 @@ static _Noreturn void crew_work(const struct mosaic *mosaic, uint64_t index)
 	signal(SIGTERM, SIG_DFL);
 	sigemptyset(&none);
 	sigprocmask(SIG_SETMASK, &none, NULL);
-	_exit(worker_run(mosaic, index));
+	_exit(worker_run(mosaic, crew->size, crew->linger));
 }
 
 int crew_start(struct crew *crew, const struct mosaic *mosaic)
 {
+	atomic_bool *linger = mmap(
+		NULL, sizeof(*linger), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	pid_t pid = 0;
 
-	*crew = (struct crew){.all = calloc(mosaic->workers, sizeof(*crew->all))};
+	if (linger == MAP_FAILED)
+		return errno;
+	*crew = (struct crew){.all = calloc(mosaic->workers, sizeof(*crew->all)), .linger = linger};
 	if (!crew->all)
 		return ENOMEM;
 	while (crew->size < mosaic->workers && (pid = child_fork(SIGKILL)) >= 0) {
 		if (pid == 0)
-			crew_work(mosaic, crew->size);
+			crew_work(crew, mosaic);
 		crew->all[crew->size] =
 			(struct painter){pid, true, hosts_deal(&mosaic->hosts, crew->size)};
 		crew->size++;
@@ -98,4 +103,12 @@ void crew_finish(struct crew *crew)
 		usleep(2000);
 	}
 	crew->killed = killed; /* what we did to them does not count */
+}
+
+void crew_close(struct crew *crew)
+{
+	crew_finish(crew);
+	free(crew->all);
+	if (crew->linger)
+		munmap(crew->linger, sizeof(*crew->linger));
 }

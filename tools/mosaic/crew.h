@@ -2,6 +2,7 @@
 #ifndef MOSAIC_CREW_H
 #define MOSAIC_CREW_H
 
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
@@ -20,10 +21,13 @@ struct crew {
 	size_t size, alive;
 	size_t killed; /* ended by a signal */
 	size_t failed; /* ended with an error of their own */
+	/* Shared with the workers. While it is true, a worker that paints keeps its hold, so that it can be killed as a
+	 * holder. A small tile is otherwise held too briefly to be found. */
+	atomic_bool *linger;
 };
 
 /* Forks `mosaic->workers` workers. They die with the calling process, even if that is killed.
- * Returns 0, or an errno: then those that did start are running, and crew_finish() is due. */
+ * Returns 0, or an errno: then those that did start are running, and crew_close() is due. */
 int crew_start(struct crew *crew, const struct mosaic *mosaic);
 
 /* Notes that a process ended with `status`. The caller has already waited for it. Returns false if it is not one of the
@@ -35,5 +39,8 @@ struct painter *crew_find(const struct crew *crew, pid_t pid);
 
 /* Asks all workers to stop, kills them after three seconds, and returns when none is left. */
 void crew_finish(struct crew *crew);
+
+/* Does what crew_finish() does, and frees the crew. */
+void crew_close(struct crew *crew);
 
 #endif

@@ -14,13 +14,13 @@
 #include "client/freeze.h"
 #include "base/json.h"
 #include "mosaic/mosaic.h"
+#include "mosaic/paint/claims.h"
 #include "mosaic/paint/twophase.h"
 #include "mosaic/plan.h"
 #include "mosaic/private.h"
 #include "mosaic/run.h"
 #include "base/output.h"
 
-#define KILL_TRIES 20      /* a tick */
 #define KILL_PATIENCE 5000 /* ms: so long a holder is looked for */
 #define NOTE_MS 4000       /* how long a note is shown */
 #define HEAD 2048          /* bytes of a status that include the holder; the waiters come later */
@@ -76,32 +76,12 @@ static pid_t holder_find(const struct mount *mount, const char *name, uint64_t *
 	return at && json_u64(at, "pid", &pid) && json_u64(at, "token", token) ? (pid_t)pid : 0;
 }
 
-/* Chooses the lock whose holder is to be killed. In two phases, it is the lock of a claimed tile. Returns false if there
- * is none now. */
-static bool name_choose(const struct mosaic *mosaic, char name[NAME_MAX])
-{
-	char *claims, *at, path[PATH_MAX];
-
-	snprintf(name, NAME_MAX, "%s", mosaic->name);
-	if (!mosaic->two_phase)
-		return true;
-	snprintf(path, sizeof(path), "%.4000s/" MOSAIC_CLAIMS, mosaic->dir);
-	claims = json_slurp(path);
-	at = claims ? strchr(claims, 'c') : NULL;
-	if (at)
-		twophase_tile_name(name, mosaic, (uint64_t)(at - claims));
-	free(claims);
-	return at;
-}
-
-/* Kills the holder if it is a worker. Stops it first, so that it cannot release the lock before it dies. Returns its pid,
+/* Kills the holder of `name` if it is a worker. Stops it first, so that it cannot release the lock before it dies. Returns its pid,
  * 0 if no holder could be caught this time, or -1 if the holder is not a worker. */
-static pid_t holder_kill(const struct run *run)
+static pid_t holder_kill(const struct run *run, const char *name)
 {
 	uint64_t token, again;
-	char name[NAME_MAX];
-	pid_t pid =
-		name_choose(run->mosaic, name) ? holder_find(run->watch.mount, name, &token) : 0;
+	pid_t pid = holder_find(run->watch.mount, name, &token);
 	const struct painter *painter = crew_find(&run->crew, pid);
 
 	if (pid && !painter)
@@ -117,16 +97,40 @@ static pid_t holder_kill(const struct run *run)
 	return 0;
 }
 
+/* Does what holder_kill() does, for the first claimed tile that has a holder. */
+static pid_t tile_holder_kill(const struct run *run)
+{
+	char name[NAME_MAX], path[PATH_MAX], *claims;
+	pid_t pid = 0;
+
+	snprintf(path, sizeof(path), "%.4000s/" MOSAIC_CLAIMS, run->mosaic->dir);
+	claims = json_slurp(path);
+	for (uint64_t i = 0; claims && claims[i] && pid == 0; i++) {
+		if (claims[i] != CLAIMS_HELD)
+			continue;
+		twophase_tile_name(name, run->mosaic, i);
+		pid = holder_kill(run, name);
+	}
+	free(claims);
+	return pid;
+}
+
+static void kill_begin(struct run *run)
+{
+	run->hooks.killing_ms = monotonic_ms();
+	*run->crew.linger = true;
+}
+
 static void kill_try(struct run *run)
 {
 	struct hooks *hooks = &run->hooks;
-	pid_t pid = 0;
+	const pid_t pid = run->mosaic->two_phase ? tile_holder_kill(run)
+						 : holder_kill(run, run->mosaic->name);
 
-	for (int i = 0; i < KILL_TRIES && pid == 0; i++)
-		pid = holder_kill(run);
 	if (pid == 0 && monotonic_ms() - hooks->killing_ms < KILL_PATIENCE)
 		return;
 	hooks->killing_ms = 0;
+	*run->crew.linger = false;
 	if (pid < 0)
 		note(hooks, "the holder is none of the workers");
 	else if (pid == 0)
@@ -171,7 +175,7 @@ void hooks_tick(struct run *run)
 		run->watch.evidence.freezing = hooks->frozen = lock_freeze(run, true);
 	}
 	if (!hooks->killed && !hooks->killing_ms && percent >= plan->kill_at)
-		hooks->killing_ms = monotonic_ms();
+		kill_begin(run);
 	if (hooks->killing_ms)
 		kill_try(run);
 	if (!hooks->corrupted && percent >= plan->corrupt_at)
@@ -185,5 +189,5 @@ void hooks_key(struct run *run, char key)
 	else if (key != 'k')
 		lock_freeze(run, key == 'f');
 	else if (!run->hooks.killing_ms)
-		run->hooks.killing_ms = monotonic_ms();
+		kill_begin(run);
 }

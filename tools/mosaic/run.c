@@ -86,8 +86,7 @@ static void run_close(struct run *run, struct ears *ears)
 {
 	struct signalfd_siginfo info;
 
-	crew_finish(&run->crew);
-	free(run->crew.all);
+	crew_close(&run->crew);
 	watch_close(&run->watch);
 	reports_close(&run->reports);
 	board_close(&run->board);

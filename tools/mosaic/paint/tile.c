@@ -14,6 +14,8 @@
 #include "mosaic/paint/wake.h"
 #include "mosaic/paint/worker.h"
 
+#define LINGER_MS 5 /* between two looks at worker::linger */
+
 struct painting {
 	struct worker *worker;
 	struct hold *hold;
@@ -69,6 +71,8 @@ static int painting_before(void *context, uint64_t chunk)
 	if (chunk == painting->nap)
 		ms += 2 * worker->mosaic->ttl_ms;
 	err = hold_rest(worker, painting->hold, ms);
+	while (err == 0 && *worker->linger && !wake_stopping())
+		err = hold_rest(worker, painting->hold, LINGER_MS);
 	return err ? err : fence_enter(worker->fence, worker->hold.token);
 }
 

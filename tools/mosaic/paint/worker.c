@@ -104,10 +104,11 @@ static enum turn worker_turn(struct worker *worker)
 	}
 }
 
-int worker_run(const struct mosaic *mosaic, uint64_t index)
+int worker_run(const struct mosaic *mosaic, uint64_t index, const atomic_bool *linger)
 {
 	struct worker worker = {.mosaic = mosaic,
 		.index = index,
+		.linger = linger,
 		.host = hosts_deal(&mosaic->hosts, index),
 		.hold = {.fd = -1},
 		.tile = {.fd = -1}};

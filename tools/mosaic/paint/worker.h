@@ -2,6 +2,7 @@
 #ifndef MOSAIC_PAINT_WORKER_H
 #define MOSAIC_PAINT_WORKER_H
 
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -22,6 +23,7 @@ struct worker {
 	struct hold hold;                   /* what lets it at those files; fd -1: none */
 	struct hold tile;                   /* in two phases: on the tile that it paints */
 	char owner[WORKER_OWNER];           /* user@host */
+	const atomic_bool *linger;          /* see crew::linger */
 	uint64_t random;
 	bool over; /* in two phases: no tile is left that nobody has claimed yet */
 };
@@ -30,7 +32,7 @@ struct worker {
  * waits for nothing any more. Uses nothing but open, read, write and close on the mount and on the
  * mosaic's files. Returns the process's exit code: 0, or 1 after an error that it cannot go on from
  * (which it has reported). */
-int worker_run(const struct mosaic *mosaic, uint64_t index);
+int worker_run(const struct mosaic *mosaic, uint64_t index, const atomic_bool *linger);
 
 /* Translates the result of a request to the mount. In a cluster, every errno of a host that is dead, unmounted or cut off
  * becomes EHOSTDOWN. A turn that ends with it is retried when the host is back. */
