@@ -314,6 +314,13 @@ int sim_pthread_create(void *(*run)(void *), void *data)
 	return 0;
 }
 
+int sim_mutex_lock(pthread_mutex_t *mutex)
+{
+	while (pthread_mutex_trylock(mutex) != 0)
+		task_wait(NO_TIME);
+	return 0;
+}
+
 void *sim_mmap(void)
 {
 	return &kernel.lease;

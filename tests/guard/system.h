@@ -33,6 +33,7 @@ pid_t sim_getppid(void);
 int sim_ioctl(void);
 int sim_kill(pid_t pid, int sig);
 void *sim_mmap(void);
+int sim_mutex_lock(pthread_mutex_t *mutex);
 int sim_open(const char *call);
 int sim_pair(const char *call, int ends[2]);
 int sim_poll(struct pollfd *fds, nfds_t count, int timeout_ms);
@@ -74,6 +75,7 @@ int sim_nothing(int first, ...);
 #define prctl(...) sim_nothing(__VA_ARGS__)
 #define pthread_create(thread, attr, run, data)                                                    \
 	(sim_nothing(0, thread) + sim_pthread_create(run, data))
+#define pthread_mutex_lock(mutex) sim_mutex_lock(mutex)
 #define raise(sig) sim_raise(sig)
 #define read(fd, data, size) sim_read(fd, data)
 #define recv(fd, data, size, flags) sim_recv(fd, data, size, flags)

@@ -86,6 +86,20 @@ static void channel_close(struct loop *loop)
 	loop->watchdog->guard = 0;
 }
 
+/* Forks the courier while the other threads rest. It would otherwise copy the watchdog in the middle of a change, and inherit
+ * the locks that those threads hold. AddressSanitizer's malloc(3) then blocks for ever. */
+static void courier_start(struct loop *loop)
+{
+	const int64_t until_ms = boot_ms() + PAUSED_MS;
+
+	while ((loop->early.trying || !watchdog_halt(loop->watchdog)) && boot_ms() < until_ms)
+		usleep(1000);
+	if (fork() == 0) {
+		close(loop->channel);
+		courier_run(loop->watchdog, loop->duty->grace_ms);
+	}
+}
+
 /* Waits until the daemon has the outcome. If the daemon hangs, the wait ends when guard exits, or after a limit if guard is
  * gone. A courier then waits for the daemon, as for one that is down. It also confirms a release that guard will not see. */
 static _Noreturn void loop_exit(struct loop *loop)
@@ -102,10 +116,8 @@ static _Noreturn void loop_exit(struct loop *loop)
 		eventfd_read(watchdog->news, &count);
 	warden_log_flush();
 	/* The thread sets `undelivered` before it stops reporting, so that is read second. */
-	if ((watchdog_is_reporting(watchdog) || watchdog->undelivered || alone) && fork() == 0) {
-		close(loop->channel);
-		courier_run(loop->watchdog, loop->duty->grace_ms);
-	}
+	if (watchdog_is_reporting(watchdog) || watchdog->undelivered || alone)
+		courier_start(loop);
 	/* Guard asks the renewer as soon as the channel closes, so the pipe must close first. */
 	if (loop->duty->renewer.lease && !watchdog_verdict(watchdog).closed)
 		close(loop->duty->hold.fd);

@@ -24,6 +24,9 @@
  * since it is forked while the thread runs. */
 static pthread_mutex_t publishing = PTHREAD_MUTEX_INITIALIZER;
 
+/* The thread holds this during each check. See watchdog_halt(). */
+static pthread_mutex_t checking = PTHREAD_MUTEX_INITIALIZER;
+
 void watchdog_publish(struct watchdog *watchdog)
 {
 	pthread_mutex_lock(&publishing);
@@ -136,6 +139,7 @@ static int step(struct watchdog *watchdog, uint32_t events, bool in_doubt)
 	const bool letting_go = watchdog->letting_go;
 	int err;
 
+	pthread_mutex_lock(&checking);
 	watchdog->busy_ms = boot_ms();
 	watchdog_deliver(watchdog);
 	err = listen_begin(watchdog);
@@ -148,6 +152,7 @@ static int step(struct watchdog *watchdog, uint32_t events, bool in_doubt)
 		watchdog->orphan = true;
 	judge(watchdog, err);
 	watchdog->busy_ms = 0;
+	pthread_mutex_unlock(&checking);
 	return err;
 }
 
@@ -199,6 +204,11 @@ int watchdog_start(struct watchdog *watchdog)
 void watchdog_wake(const struct watchdog *watchdog)
 {
 	eventfd_write(watchdog->wake, 1);
+}
+
+bool watchdog_halt(const struct watchdog *watchdog)
+{
+	return pthread_mutex_trylock(&checking) == 0 || watchdog_verdict(watchdog).stuck;
 }
 
 struct verdict watchdog_verdict(const struct watchdog *watchdog)
