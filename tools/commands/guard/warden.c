@@ -291,7 +291,8 @@ static void guard_dismiss(struct warden *warden, bool over, struct warden_effect
 		(warden->job != JOB_LIVES || !warden->last);
 
 	if (warden->guard == GUARD_WAITS && (over || !doomed)) {
-		TELL(fx, REPORT_ENDED, .code = exit_code(warden), .stays = !over,
+		warden->stays = !over;
+		TELL(fx, REPORT_ENDED, .code = exit_code(warden), .stays = warden->stays,
 			.outcome = warden->outcome,
 			.interrupted = warden->signal == SIGINT && warden->interrupted,
 			.stuck = warden->verdict.stuck);

@@ -68,6 +68,7 @@ struct warden {
 	bool overtime;    /* --max-time has passed */
 	bool interrupted; /* the last SIGINT reached the command's process group, as Ctrl-C does */
 	bool last;        /* guard's exit will end the container, and with it the job */
+	bool stays;       /* guard was told that the job outlives its command */
 	/* The job's outcome, once the warden has queued it for the daemon. OUTCOME_NONE before that, or if a corrected
 	 * outcome must be sent. */
 	uint32_t outcome;

@@ -86,6 +86,15 @@ static void channel_close(struct loop *loop)
 	loop->watchdog->guard = 0;
 }
 
+/* Waits until guard has closed its descriptor of the hold, which it does just before it says that it leaves. */
+static void leaving_await(const struct loop *loop)
+{
+	struct order order;
+
+	while (recv(loop->channel, &order, sizeof(order), 0) > 0 && order.sig)
+		continue;
+}
+
 /* Forks the courier while the other threads rest. It would otherwise copy the watchdog in the middle of a change, and inherit
  * the locks that those threads hold. AddressSanitizer's malloc(3) then blocks for ever. */
 static void courier_start(struct loop *loop)
@@ -106,7 +115,8 @@ static _Noreturn void loop_exit(struct loop *loop)
 {
 	const struct watchdog *watchdog = loop->watchdog;
 	const bool hopeless = loop->warden.hold == HOLD_LOST && loop->warden.verdict.stuck;
-	const bool alone = watchdog->awaited && loop->warden.guard >= GUARD_LEAVES;
+	const bool alone =
+		watchdog->awaited && (loop->warden.stays || loop->warden.guard == GUARD_GONE);
 	struct pollfd fds[] = {{watchdog->news, POLLIN, 0}, {loop->channel, 0, 0}};
 	eventfd_t count;
 
@@ -114,6 +124,8 @@ static _Noreturn void loop_exit(struct loop *loop)
 	while (!hopeless && watchdog_is_reporting(watchdog) && !fds[1].revents &&
 		poll(fds, 2, loop->channel < 0 ? TIMED_CALL_MS : -1) != 0)
 		eventfd_read(watchdog->news, &count);
+	if (alone && loop->warden.guard == GUARD_KNOWS)
+		leaving_await(loop);
 	warden_log_flush();
 	/* The thread sets `undelivered` before it stops reporting, so that is read second. */
 	if (watchdog_is_reporting(watchdog) || watchdog->undelivered || alone)
