@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <sys/wait.h>
 
+#include "base/output.h"
 #include "core/base/outcome.h"
 #include "world.h"
 
@@ -326,7 +327,11 @@ static void outcome_judge(int status)
 		return;
 	/* A hold that is lost in an outage keeps the failure that its command had before --max-time. */
 	const bool stale = logged == truth && truth != OUTCOME_EXIT && !is_concluded();
+	/* A guard that is killed as its command succeeds has the warden kill whatever may be left. */
+	const bool untold = was_killed(GUARD) && !seen.dismissed;
 
+	if (untold && truth == OUTCOME_EXIT && logged == OUTCOME_EXIT + CODE_ERROR)
+		return;
 	if (seen.overtime && !seen.lost && !stale)
 		demand(logged == OUTCOME_EXIT + CODE_OVERTIME, "--max-time is logged as %" PRIu32,
 			logged);

@@ -42,7 +42,7 @@ pid_t child_start(char **argv, int fd, const struct launch *launch)
 	return COMMAND;
 }
 
-/* A signal that came before the gate opened still ends the process. */
+/* A signal that came before the gate opened ends the process at once, before it can start a child. */
 static void work_begin(enum actor who)
 {
 	job.ends_ms[who] = least(job.ends_ms[who], world.now_ms + world.plan.work[who].lasts_ms);
@@ -57,7 +57,7 @@ static void command_start(void)
 	job.started = true;
 	if (!plan->sudo)
 		work_begin(COMMAND);
-	if (!plan->work[CHILD].lasts_ms)
+	if (!plan->work[CHILD].lasts_ms || job.ends_by[COMMAND])
 		return;
 	process_begin(CHILD, plan->child_fd ? world.processes[COMMAND].fds : 0);
 	work_begin(CHILD);
