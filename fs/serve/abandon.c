@@ -65,6 +65,8 @@ void grant_withdraw(struct daemon *daemon, uint64_t token)
 {
 	struct event event = {.kind = EVENT_WITHDRAW, .id = engine_replayed(token)};
 
+	/* A renewal keeps the lease for another request, but only if the log takes that renewal. */
+	host_flush(&daemon->host);
 	host_step(&daemon->host, &event);
 }
 
