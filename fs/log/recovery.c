@@ -180,7 +180,8 @@ static bool last_replay(struct reading *reading, struct disk *disk, const char *
 	}
 	if (data)
 		good = lines_replay(reading, data, len);
-	if (reading->rejected && !reading->recovery->no_memory) { /* again, without that line */
+	/* Replays the good lines into a new engine, which has no part of the rejected line. */
+	if (reading->rejected && good > 0 && !reading->recovery->no_memory) {
 		if (!reading_begin(reading)) {
 			free(data);
 			return false;
@@ -246,6 +247,7 @@ bool recover(struct disk *disk, const struct known *known, struct engine **engin
 	*recovery = (struct recovery){.damaged = disk->damage.blind && known->head.seq == 0};
 	if (known->head.seq > reading.seen.seq)
 		reading.seen = known->head;
+	/* A rejected checkpoint leaves parts of itself in the engine, so each attempt starts with a new one. */
 	for (bool done = false; !done;) {
 		if (!reading_begin(&reading))
 			return false;
