@@ -268,8 +268,8 @@ int sim_raise(int sig)
 
 int sim_kill(pid_t pid, int sig)
 {
-	if (pid == GUARD)
-		process_send(GUARD, sig);
+	if (pid == GUARD || pid == WARDEN)
+		process_send((enum actor)pid, sig);
 	return 0;
 }
 

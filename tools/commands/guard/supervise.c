@@ -133,7 +133,7 @@ static bool command_await(struct supervisor *supervisor, struct report *report)
 }
 
 /* Waits until the warden has closed the channel, and with it all that it need not keep. Returns false if a cluster's daemon
- * hangs. A stopped warden says nothing about the daemon, so guard waits for it. */
+ * hangs. A warden that is stopped would look the same, so guard continues it and waits again. */
 static bool warden_part(struct supervisor *supervisor, bool stays, bool cluster)
 {
 	struct pollfd channel = {supervisor->channel, POLLIN, 0};
@@ -150,7 +150,8 @@ static bool warden_part(struct supervisor *supervisor, bool stays, bool cluster)
 	supervisor->stop = 0;
 	for (;;) {
 		while (poll(&channel, 1, cluster ? patience_ms : -1) == 0)
-			if (process_state(supervisor->warden) != 'T')
+			if (process_state(supervisor->warden) != 'T' ||
+				kill(supervisor->warden, SIGCONT) < 0)
 				return false;
 		if (recv(channel.fd, &report, sizeof(report), 0) != sizeof(report))
 			break;

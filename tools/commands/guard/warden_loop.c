@@ -86,7 +86,7 @@ static void channel_close(struct loop *loop)
 	loop->watchdog->guard = 0;
 }
 
-/* Waits until guard has closed its descriptor of the hold, which it does just before it says that it leaves. */
+/* Waits for the message that guard leaves. Guard sends that message after closing its descriptor of the hold. */
 static void leaving_await(const struct loop *loop)
 {
 	struct order order;
@@ -95,15 +95,18 @@ static void leaving_await(const struct loop *loop)
 		continue;
 }
 
-/* Forks the courier while the other threads rest. It would otherwise copy the watchdog in the middle of a change, and inherit
- * the locks that those threads hold. AddressSanitizer's malloc(3) then blocks for ever. */
-static void courier_start(struct loop *loop)
+/* Forks the courier, after waiting up to PAUSED_MS for the other threads to be idle. A fork during their work copies a
+ * half-changed watchdog and locked mutexes, such as those of AddressSanitizer's malloc(3). `delivered` is true if the daemon
+ * has the outcome already. */
+static void courier_start(struct loop *loop, bool delivered)
 {
 	const int64_t until_ms = boot_ms() + PAUSED_MS;
 
 	while ((loop->early.trying || !watchdog_halt(loop->watchdog)) && boot_ms() < until_ms)
 		usleep(1000);
 	if (fork() == 0) {
+		if (delivered) /* guard returns when the channel closes, so free the lock first */
+			hold_drop(&loop->watchdog->hold);
 		close(loop->channel);
 		courier_run(loop->watchdog, loop->duty->grace_ms);
 	}
@@ -128,8 +131,10 @@ static _Noreturn void loop_exit(struct loop *loop)
 		leaving_await(loop);
 	warden_log_flush();
 	/* The thread sets `undelivered` before it stops reporting, so that is read second. */
-	if (watchdog_is_reporting(watchdog) || watchdog->undelivered || alone)
-		courier_start(loop);
+	const bool delivered = !watchdog_is_reporting(watchdog) && !watchdog->undelivered;
+
+	if (!delivered || alone)
+		courier_start(loop, delivered);
 	/* Guard asks the renewer as soon as the channel closes, so the pipe must close first. */
 	if (loop->duty->renewer.lease && !watchdog_verdict(watchdog).closed)
 		close(loop->duty->hold.fd);

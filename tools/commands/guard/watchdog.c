@@ -24,7 +24,7 @@
  * since it is forked while the thread runs. */
 static pthread_mutex_t publishing = PTHREAD_MUTEX_INITIALIZER;
 
-/* The thread holds this during each check. See watchdog_halt(). */
+/* The thread holds this except while it waits in epoll_wait(2). See watchdog_halt(). */
 static pthread_mutex_t checking = PTHREAD_MUTEX_INITIALIZER;
 
 void watchdog_publish(struct watchdog *watchdog)
@@ -139,7 +139,6 @@ static int step(struct watchdog *watchdog, uint32_t events, bool in_doubt)
 	const bool letting_go = watchdog->letting_go;
 	int err;
 
-	pthread_mutex_lock(&checking);
 	watchdog->busy_ms = boot_ms();
 	watchdog_deliver(watchdog);
 	err = listen_begin(watchdog);
@@ -152,7 +151,6 @@ static int step(struct watchdog *watchdog, uint32_t events, bool in_doubt)
 		watchdog->orphan = true;
 	judge(watchdog, err);
 	watchdog->busy_ms = 0;
-	pthread_mutex_unlock(&checking);
 	return err;
 }
 
@@ -161,11 +159,17 @@ static void *watchdog_run(void *data)
 	struct watchdog *watchdog = data;
 	struct epoll_event event;
 
+	pthread_mutex_lock(&checking);
 	for (int err = step(watchdog, 0, false); watchdog->known.state == STATE_HELD;) {
-		if (epoll_wait(watchdog->epoll, &event, 1, confirm_wait_ms(watchdog, err)) < 1)
+		const int wait_ms = confirm_wait_ms(watchdog, err);
+
+		pthread_mutex_unlock(&checking);
+		if (epoll_wait(watchdog->epoll, &event, 1, wait_ms) < 1)
 			event.events = 0;
+		pthread_mutex_lock(&checking);
 		err = step(watchdog, event.events & (EPOLLERR | EPOLLHUP), err != 0);
 	}
+	pthread_mutex_unlock(&checking);
 	return NULL;
 }
 

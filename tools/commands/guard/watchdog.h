@@ -136,8 +136,8 @@ int watchdog_start(struct watchdog *watchdog);
 /* Wakes the watchdog's thread, so that it checks the hold now. */
 void watchdog_wake(const struct watchdog *watchdog);
 
-/* Keeps the watchdog's thread from beginning another check, for good. Returns false, and does nothing, while the thread is
- * in a check. Also returns true if that check is stuck, since the thread then only waits for the daemon. */
+/* Returns true if the watchdog's thread is idle, and then keeps that thread from ever checking again. Also returns true if
+ * the thread is stuck in a call to the daemon. Returns false while the thread works. */
 bool watchdog_halt(const struct watchdog *watchdog);
 
 /* Publishes the hold's state and deadlines (watchdog::known), so that watchdog_verdict() returns them. The watchdog
