@@ -65,7 +65,7 @@ void grant_withdraw(struct daemon *daemon, uint64_t token)
 {
 	struct event event = {.kind = EVENT_WITHDRAW, .id = engine_replayed(token)};
 
-	/* A renewal keeps the lease for another request, but only if the log takes that renewal. */
+	/* A lease that another request has renewed is not withdrawn. The flush undoes a renewal that cannot be logged. */
 	host_flush(&daemon->host);
 	host_step(&daemon->host, &event);
 }

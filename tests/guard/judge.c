@@ -327,7 +327,7 @@ static void outcome_judge(int status)
 		return;
 	/* A hold that is lost in an outage keeps the failure that its command had before --max-time. */
 	const bool stale = logged == truth && truth != OUTCOME_EXIT && !is_concluded();
-	/* A guard that is killed as its command succeeds has the warden kill whatever may be left. */
+	/* If guard is killed just as its command succeeds, lokt-guard(7) allows the outcome `exit` 1. */
 	const bool untold = was_killed(GUARD) && !seen.dismissed;
 
 	if (untold && truth == OUTCOME_EXIT && logged == OUTCOME_EXIT + CODE_ERROR)
