@@ -34,6 +34,12 @@ static void loss_add(struct loss *loss, const struct node *node, uint64_t has)
 	loss->had = node->size;
 }
 
+/* Returns true if `ns` is more than a millisecond after `logged_ns`. The log may have any time, so a sum could overflow. */
+static bool is_later(int64_t ns, int64_t logged_ns)
+{
+	return ns > logged_ns && (uint64_t)ns - (uint64_t)logged_ns > 1000000;
+}
+
 /* Compares a file with its contents on the disk. */
 static void contents_compare(
 	struct host *host, const struct node *node, bool unseen, struct loss *loss)
@@ -47,7 +53,7 @@ static void contents_compare(
 	if (change.size < node->size)
 		loss_add(loss, node, change.size);
 	else if (!unseen ||
-		(change.size == node->size && change.mtime_ns <= node->ctime_ns + 1000000))
+		(change.size == node->size && !is_later(change.mtime_ns, node->ctime_ns)))
 		return;
 	host_step(host, &event);
 }
