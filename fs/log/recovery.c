@@ -75,6 +75,8 @@ static int line_replay(struct reading *reading, const char *line, size_t len)
 
 	record_init(&record, RECORD_KINDS, 0);
 	err = record_read(&scan, &record, part_replay, *reading->engine);
+	if (record.wall_ms == 0) /* the state keeps such times, and takes 0 for "never" */
+		record.wall_ms = 1;
 	if (err == OK && (record.kind == RECORD_KINDS || scan.at != scan.end))
 		err = ERR_CORRUPT;
 	if (err == OK && reading->recovery->lines == 0 && record.kind != RECORD_CHECKPOINT)
