@@ -282,6 +282,9 @@ static void code_judge(int status)
 
 	if (was_killed(GUARD) || was_killed(WARDEN))
 		return;
+	/* If Ctrl-C has ended the command, guard ends by SIGINT too, even after --max-time. */
+	if (incident_find(FAULT_CTRL_C, NOBODY) && status == SIGINT && guard == SIGINT)
+		return;
 	if (seen.overtime && seen.ended_command && !seen.lost)
 		demand(got == CODE_OVERTIME, "guard exits with %d after --max-time", got);
 	else if (seen.ended_command && !may_continue() &&
@@ -325,8 +328,9 @@ static void outcome_judge(int status)
 	demand(logged != OUTCOME_NONE || !owes_outcome(), "the outcome is not logged");
 	if (logged == OUTCOME_NONE || was_killed(WARDEN))
 		return;
-	/* A hold that is lost in an outage keeps the failure that its command had before --max-time. */
-	const bool stale = logged == truth && truth != OUTCOME_EXIT && !is_concluded();
+	/* A hold keeps its command's earlier failure if an outage keeps the 124 of --max-time from the daemon. */
+	const bool cut_off = !is_concluded() || world.processes[COURIER].status == SIGKILL;
+	const bool stale = logged == truth && truth != OUTCOME_EXIT && cut_off;
 	/* If guard is killed just as its command succeeds, lokt-guard(7) allows the outcome `exit` 1. */
 	const bool untold = was_killed(GUARD) && !seen.dismissed;
 

@@ -119,10 +119,12 @@ int workers_reap(int *status)
 
 static void worker_signal(enum actor who, int sig)
 {
-	const bool relays = who == COMMAND && world.plan.sudo;
+	/* Before its gate the command is not the job's program yet, so it neither relays nor ignores a signal. */
+	const bool relays = who == COMMAND && world.plan.sudo && job.started;
 	const enum actor ending = relays ? CHILD : who;
+	const bool deaf = world.plan.work[ending].deaf && job.started;
 
-	if (!is_alive(who) || (sig == SIGTSTP && world.plan.work[ending].deaf))
+	if (!is_alive(who) || (sig == SIGTSTP && deaf))
 		return;
 	if (sig == SIGKILL && who == CHILD && world.plan.child_forks && !job.forked) {
 		tell("its child has forked");
@@ -132,7 +134,7 @@ static void worker_signal(enum actor who, int sig)
 	} else if (sig == SIGCONT || sig == SIGSTOP || sig == SIGTSTP) {
 		process_stop(who, sig != SIGCONT);
 		process_stop(ending, sig != SIGCONT);
-	} else if (!world.plan.work[ending].deaf && !job.ends_by[ending]) {
+	} else if (!deaf && !job.ends_by[ending]) {
 		job.ends_by[ending] = sig;
 		job.ends_ms[ending] = world.now_ms + (relays ? RELAY_MS : 0);
 		world.changes++;
