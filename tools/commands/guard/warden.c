@@ -133,10 +133,10 @@ static void overtime_begin(struct warden *warden, struct warden_effects *fx)
 {
 	const int64_t after_ms = warden->duty->kill_after_ms;
 
+	warden->cut_short |= warden->guard == GUARD_WAITS;
 	bystanders_spare(warden, fx);
 	warden->overtime = true;
 	warden->outcome = OUTCOME_NONE; /* an earlier failure becomes CODE_OVERTIME */
-	warden->cut_short |= warden->guard == GUARD_WAITS;
 	job_terminate(warden, after_ms == DURATION_UNSET ? KILL_AFTER_MS : after_ms, fx);
 	TELL(fx, REPORT_OVERTIME);
 	EMIT(fx, DO_REVIVE); /* a stopped guard would keep the lock */
