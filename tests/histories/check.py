@@ -175,6 +175,8 @@ class Check:
         if early.granted() and undisturbed and early.token and late.token:
             overtaken = (late.token < early.token and
                          min(late.high, early.high) < early.patience())
+        elif early.result == "EAGAIN":  # a try may be refused long before it learns of that
+            overtaken = late.high < early.seen_until
         else:
             overtaken = late.high < early.waits_until()
         if overtaken:

@@ -21,6 +21,16 @@ RIGHT = {
         8 12 opened 12:1 OK
         9 12 read 12:1
         9 12 seen 12:1 OK 2 held""",
+    "a try that has waited learns late that it is refused": """
+        1 11 open 11:1 x@shared
+        2 12 open 12:1 x@try
+        4 4 see x 11 12
+        5 13 open 13:1 x@shared
+        6 11 opened 11:1 OK
+        7 13 opened 13:1 OK
+        8 12 opened 12:1 EAGAIN
+        9 11 close 11:1
+        9 13 close 13:1""",
     "shared holds together, and three slots": """
         1 11 hold 11:1 x@shared 1
         2 12 hold 12:1 x@shared 2
@@ -184,6 +194,13 @@ WRONG = {
         9 12 opened 12:1 OK
         9 12 read 12:1
         9 12 seen 12:1 OK 3 held"""),
+    "a try is overtaken while it is seen to wait": ("a waiter was overtaken", """
+        1 11 hold 11:1 x@shared 1
+        2 12 open 12:1 x@try
+        4 4 see x 12
+        5 13 hold 13:1 x@shared 2
+        7 7 see x 12
+        8 12 opened 12:1 EAGAIN"""),
     "overtaken by one that was not read": ("a waiter was overtaken", """
         1 11 hold 11:1 x@ 1
         2 12 open 12:1 x@
