@@ -34,7 +34,8 @@ static void loss_add(struct loss *loss, const struct node *node, uint64_t has)
 	loss->had = node->size;
 }
 
-/* Returns true if `ns` is more than a millisecond after `logged_ns`. The log may have any time, so a sum could overflow. */
+/* Returns true if `ns` is more than a millisecond after `logged_ns`. It subtracts, since adding to a huge
+ * `logged_ns` would overflow. */
 static bool is_later(int64_t ns, int64_t logged_ns)
 {
 	return ns > logged_ns && (uint64_t)ns - (uint64_t)logged_ns > 1000000;

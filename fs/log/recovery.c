@@ -32,7 +32,7 @@ struct reading {
 	struct chain_head known;
 	int64_t wall_ms;           /* of the last line */
 	char boot[DETAIL_MAX + 1]; /* of the last line that names one */
-	bool rejected;             /* the engine may have parts of a line that does not count */
+	bool rejected; /* a line was rejected, perhaps after it had changed the engine */
 };
 
 static int part_replay(void *context, const struct record *part)
@@ -75,7 +75,8 @@ static int line_replay(struct reading *reading, const char *line, size_t len)
 
 	record_init(&record, RECORD_KINDS, 0);
 	err = record_read(&scan, &record, part_replay, *reading->engine);
-	if (record.wall_ms == 0) /* the state keeps such times, and takes 0 for "never" */
+	/* The engine stores the time of a line, and a stored time of 0 means "never". */
+	if (record.wall_ms == 0)
 		record.wall_ms = 1;
 	if (err == OK && (record.kind == RECORD_KINDS || scan.at != scan.end))
 		err = ERR_CORRUPT;
@@ -182,7 +183,8 @@ static bool last_replay(struct reading *reading, struct disk *disk, const char *
 	}
 	if (data)
 		good = lines_replay(reading, data, len);
-	/* Replays the good lines into a new engine, which has no part of the rejected line. */
+	/* A line that was rejected halfway may have changed the engine already. So start a new engine, and replay only the
+	 * lines before the rejected one. */
 	if (reading->rejected && good > 0 && !reading->recovery->no_memory) {
 		if (!reading_begin(reading)) {
 			free(data);

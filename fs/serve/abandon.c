@@ -65,7 +65,8 @@ void grant_withdraw(struct daemon *daemon, uint64_t token)
 {
 	struct event event = {.kind = EVENT_WITHDRAW, .id = engine_replayed(token)};
 
-	/* A lease that another request has renewed is not withdrawn. The flush undoes a renewal that cannot be logged. */
+	/* The engine does not withdraw a lease that another request has renewed. So write pending renewals to the log first:
+	 * if that write fails, they are undone, and the lease can be withdrawn. */
 	host_flush(&daemon->host);
 	host_step(&daemon->host, &event);
 }

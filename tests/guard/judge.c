@@ -328,7 +328,7 @@ static void outcome_judge(int status)
 	demand(logged != OUTCOME_NONE || !owes_outcome(), "the outcome is not logged");
 	if (logged == OUTCOME_NONE || was_killed(WARDEN))
 		return;
-	/* A hold keeps its command's earlier failure if an outage keeps the 124 of --max-time from the daemon. */
+	/* If the daemon never gets the 124 of --max-time, the command's earlier failure stays the outcome. */
 	const bool cut_off = !is_concluded() || world.processes[COURIER].status == SIGKILL;
 	const bool stale = logged == truth && truth != OUTCOME_EXIT && cut_off;
 	/* If guard is killed just as its command succeeds, lokt-guard(7) allows the outcome `exit` 1. */

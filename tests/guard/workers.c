@@ -42,7 +42,7 @@ pid_t child_start(char **argv, int fd, const struct launch *launch)
 	return COMMAND;
 }
 
-/* A signal that came before the gate opened ends the process at once, before it can start a child. */
+/* A signal that arrives before the job's program starts ends the process at once, so it has no child. */
 static void work_begin(enum actor who)
 {
 	job.ends_ms[who] = least(job.ends_ms[who], world.now_ms + world.plan.work[who].lasts_ms);
@@ -119,7 +119,7 @@ int workers_reap(int *status)
 
 static void worker_signal(enum actor who, int sig)
 {
-	/* Before its gate the command is not the job's program yet, so it neither relays nor ignores a signal. */
+	/* Until the job's program has started, its process neither relays nor ignores a signal. */
 	const bool relays = who == COMMAND && world.plan.sudo && job.started;
 	const enum actor ending = relays ? CHILD : who;
 	const bool deaf = world.plan.work[ending].deaf && job.started;

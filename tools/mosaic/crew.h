@@ -27,7 +27,7 @@ struct crew {
 };
 
 /* Forks `mosaic->workers` workers. They die with the calling process, even if that is killed.
- * Returns 0, or an errno: then those that did start are running, and crew_close() is due. */
+ * Returns 0, or an errno: then those that did start are running, and the caller must call crew_close(). */
 int crew_start(struct crew *crew, const struct mosaic *mosaic);
 
 /* Notes that a process ended with `status`. The caller has already waited for it. Returns false if it is not one of the
@@ -40,7 +40,7 @@ struct painter *crew_find(const struct crew *crew, pid_t pid);
 /* Asks all workers to stop, kills them after three seconds, and returns when none is left. */
 void crew_finish(struct crew *crew);
 
-/* Does what crew_finish() does, and frees the crew. */
+/* Ends the workers that still run, and frees the crew's memory. */
 void crew_close(struct crew *crew);
 
 #endif

@@ -97,7 +97,7 @@ static pid_t holder_kill(const struct run *run, const char *name)
 	return 0;
 }
 
-/* Does what holder_kill() does, for the first claimed tile that has a holder. */
+/* Kills the first worker that holds a tile's lock. Returns its pid, 0 if none was caught, or -1 if a holder is no worker. */
 static pid_t tile_holder_kill(const struct run *run)
 {
 	char name[NAME_MAX], path[PATH_MAX], *claims;

@@ -86,7 +86,7 @@ static void channel_close(struct loop *loop)
 	loop->watchdog->guard = 0;
 }
 
-/* Waits for the message that guard leaves. Guard sends that message after closing its descriptor of the hold. */
+/* Waits until guard says that it is about to exit. By then guard has closed its descriptor of the hold. */
 static void leaving_await(const struct loop *loop)
 {
 	struct order order;

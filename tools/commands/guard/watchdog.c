@@ -24,7 +24,8 @@
  * since it is forked while the thread runs. */
 static pthread_mutex_t publishing = PTHREAD_MUTEX_INITIALIZER;
 
-/* The thread holds this except while it waits in epoll_wait(2). See watchdog_halt(). */
+/* The watchdog's thread holds this mutex while it works, and frees it while it sleeps. watchdog_halt() takes the mutex to
+ * keep that thread asleep. */
 static pthread_mutex_t checking = PTHREAD_MUTEX_INITIALIZER;
 
 void watchdog_publish(struct watchdog *watchdog)
