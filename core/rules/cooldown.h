@@ -14,7 +14,7 @@ struct cooldown;
 struct engine;
 
 /* Starts the cooldown for a waiter with `every=` that is about to get its lock. Does nothing if the lock already has a
- * cooldown, as it does for a retry. Returns false, with nothing changed, if there is no memory. */
+ * cooldown, which means that the waiter is a retry. Returns false, with nothing changed, if there is no memory. */
 bool cooldown_begin(struct engine *engine, const struct claim *claim);
 
 /* Copies the cooldown's end time and attempt number into `record`, the log record of a grant with `every=`. If the grant

@@ -41,7 +41,7 @@ enum limit {
 	LIMIT_NAMES,   /* limits the lock names in all holds and waits */
 	LIMIT_FILES,   /* limits the files in run/ and files/, and their hard links */
 	LIMIT_SPACE,   /* limits the KiB in the files of run/ and files/ */
-	LIMIT_JOBS,    /* limits the job records of job.h, from rules version 5 on */
+	LIMIT_JOBS,    /* limits the number of job records (job.h) */
 	LIMITS
 };
 

@@ -27,8 +27,8 @@ struct file_backend {
 	/* True if each change waits for a commit in etcd. Its request is then completed after edit() has returned, by
 	 * the answer to proposal::event. */
 	bool waits;
-	/* True if a restarted server's engine may be out of step with its open files: it may not have them yet, or not
-	 * any more. */
+	/* True if the engine may lack an open file after a restart of the server. In a cluster the engine may not have
+	 * loaded that file yet, or may have deleted it meanwhile. */
 	bool lags;
 	/* Reads the contents of a file, or the target of a link into PATH_MAX bytes. Returns the number of bytes, or -1. */
 	ssize_t (*read)(struct host *host, const struct node *node, char *data, size_t len,

@@ -67,7 +67,7 @@ void cluster_warn(const cJSON *cluster);
 void cluster_warn_mount(const struct mount *mount);
 
 /* Waits up to TIMED_CALL_MS until this host is in sync with etcd: its earlier releases are committed, and it has received
- * all commits of other hosts. The call itself commits nothing, except with an old daemon. Returns 0 or an errno. */
+ * all commits of other hosts. `names` are the locks that the caller is about to read. Returns 0 or an errno. */
 int cluster_catch_up(const struct mount *mount, const char *names);
 
 /* Prints that the state of the locks `names` is unknown, because this host could not sync with etcd. `err` is the errno of

@@ -113,7 +113,8 @@ struct session {
 	uint64_t joined, last, ended;
 	uint64_t last_ns;     /* the cluster's time at the session's last batch or its end */
 	int64_t wall_lead_ms; /* the host's wall clock minus the cluster's time */
-	/* Results of the host's requests that the host has not yet reported as answered, oldest first. */
+	/* Results of the host's requests, oldest first. Each stays until the host reports that it has passed the result
+	 * on to the process that asked. */
 	struct outcomes outcomes;
 	/* The encoded numbers of the files that await deletion but are still open on the session's host. */
 	struct text pins;
@@ -439,9 +440,9 @@ void delete_pending_depart(struct machine *machine, const struct session *ended)
  * nothing if that host has the option `ephemeral` and has left the cluster. */
 void delete_pending_spare(struct machine *machine, const struct host_card *card);
 
-/* Lets files be deleted without waiting for a batch from each idle host. Idle hosts report their progress in beats
- * instead. If `batch` has the results of a beat scan, raises each session's report::settled to the batch number that
- * all hosts have reached. */
+/* A file is deleted only when every host has reported that it does not have the file open. An idle host sends no batch
+ * with such a report, but its heartbeats say how far it has come in the log. If the sender of `batch` has read all
+ * heartbeats, this function raises each session's report::settled to the batch number that all hosts have reached. */
 void delete_pending_beat_scan(struct machine *machine, const struct batch *batch);
 
 /* Returns true if a file that is still visible in a folder was marked for deletion after batch number `settled`. The

@@ -35,6 +35,7 @@ struct race {
 	uint64_t until_ns;
 };
 
+/* A ticket is this host's record of one request. It usually stays for as long as the hold that the request got. */
 struct ticket {
 	/* Node in requests::by_number, while the ticket's `request` is set. */
 	struct tree_node by_number;
@@ -43,7 +44,7 @@ struct ticket {
 	enum ticket_state state;
 	enum event_kind kind;
 	enum err late; /* the error to answer with if the request times out */
-	/* True for a flock(2) or fcntl(2) lock. Its ticket is freed at the grant, and does not track the hold. */
+	/* True for a flock(2) or fcntl(2) lock. Its ticket is freed as soon as the lock is granted. */
 	bool on_file;
 	bool queues; /* true if the claim may wait for a busy lock */
 	/* True if the request has the option `latest`. Such a request replaces the same user's earlier waiter for the

@@ -64,8 +64,8 @@ void lock_refuse(struct daemon *daemon, fuse_req_t req, int error, enum deed dee
 void call_refuse(struct daemon *daemon, fuse_req_t req, enum err err, const struct lock_call *call);
 
 /* Refuses a write with EIO if the lock of its open file is lost, and then returns true. In a cluster that check is made
- * when the write is committed, so this function only stores the lock's session in host::call. The exception is a file
- * that was opened after its removal, whose writes are never committed. */
+ * when the write is committed, so this function only notes the lock's session for it, in host::call. Writes to a file
+ * that was opened after it had been deleted are never committed, so those are checked here in a cluster too. */
 bool file_lock_fences(struct daemon *daemon, fuse_req_t req, const struct handle *handle);
 
 /* After a restart of the server, file_lock_revive() takes over the locks of an open file, and file_lock_repause()
