@@ -272,14 +272,15 @@ bool __wrap_search_all(const struct search *search)
 	return !fails;
 }
 
-/* The file that a process was found to have. */
+/* Returns the file that a process was found to have. Files of two mounts may have the same inode, so the address of its
+ * spec tells which it is. */
 static const struct file *file_found(const struct finding *finding)
 {
 	const struct process *process = process_of(finding->pid);
 
 	for (int i = 0; process && i < FDS; i++)
 		if (process->fds[i] && process->fds[i]->dead &&
-			process->fds[i]->node == finding->inode)
+			process->fds[i]->text == finding->spec)
 			return process->fds[i];
 	return NULL;
 }
