@@ -18,7 +18,8 @@ foreach name : [
   'epoll_ctl', 'epoll_wait', 'clock_gettime', 'time', 'uname', 'getpid', 'geteuid', 'getegid',
   'setrlimit64', 'closefrom', 'exit', '_exit', 'usleep', 'memfd_create', 'mmap64', 'munmap', 'memcpy',
   'syscall', 'ioctl', 'proc_is_ours', 'stat_read', 'proc_open', 'inspect',
-  'proc_group', 'proc_has_thread', 'proc_descriptors', 'user_ask', 'user_name', 'clock_boot_id', 'journal_begin', 'message',
+  'proc_group', 'proc_has_thread', 'proc_descriptors', 'user_ask', 'user_name', 'clock_boot_id', 'journal_begin',
+  'journal_fail', 'message',
   'mountpoint_unmount', 'mountpoint_identity', 'mountpoint_number',
   'mountpoint_namespace', 'search_process', 'search_sees', 'search_all', 'closes_watch',
   'closes_next', 'closes_finish', 'pthread_create', 'pthread_join', 'pthread_tryjoin_np', 'thread_close']
@@ -47,7 +48,7 @@ if sim_plain
       2000061, 2100070, 2100305, 2100630, 2302648, 2332617, 2404605, 2422569, 2444944, 7310000174,
       57167708537445, 758419706244394, 643993666689505, 724302521568449, 91827364500026, 91827364500089,
       48151623400353, 48151623400677, 48151623400765, 612290000641, 95039286200597, 77120453100164, 88120000216,
-      98764999601325, 98764999602026, 98764999603017, 98764999606932, 7095087604437, 85402384702701]
+      98764999601325, 98764999602026, 98764999603017, 98764999606932, 7095087604437, 85402384702701, 85402384704742]
     test('sim-@0@'.format(seed), lokt_sim, args: ['--seeds', '@0@-@0@'.format(seed), '--jobs', '1'], suite: ['proof', 'background'],
       timeout: limit)
   endforeach

@@ -21,6 +21,8 @@
 
 int __real_journal_begin(struct journal *journal, bool again, bool same_boot);
 int __wrap_journal_begin(struct journal *journal, bool again, bool same_boot);
+void __real_journal_fail(struct journal *journal, int err);
+void __wrap_journal_fail(struct journal *journal, int err);
 
 /* Each server reads the wall clock here, until a boot has its first checkpoint. The clock may have been set since the
  * server began, since one that follows a crash reads requests first. */
@@ -29,6 +31,15 @@ int __wrap_journal_begin(struct journal *journal, bool again, bool same_boot)
 	if (world->judge.booting)
 		judge_boot();
 	return __real_journal_begin(journal, again, same_boot);
+}
+
+/* The log may stop before any write fails, if it has outgrown its reserve. The server does not always say so, since it
+ * repeats that message at most once a minute. */
+void __wrap_journal_fail(struct journal *journal, int err)
+{
+	if (err == ENOSPC && vdisk_is_outgrown())
+		log_fails();
+	__real_journal_fail(journal, err);
 }
 
 int __wrap_close(int fd)
