@@ -236,6 +236,7 @@ int __wrap_epoll_wait(int fd, struct epoll_event *events, int room, int timeout)
 		if (is_ready(vfd_of(world->watches[i].fd)))
 			events[count++] = (struct epoll_event){
 				.events = EPOLLIN, .data.u64 = world->watches[i].data};
+	world->judge.behind |= count > 0;
 	return count;
 }
 
