@@ -68,6 +68,8 @@ static void call_update(const struct process *process, struct thread *thread, ui
 	struct fold *fold = &world->records.fold;
 	struct job_call *call = &thread->job;
 	const struct wish *wish = &thread->wish;
+	/* A checkpoint that stands for several owed watches has only the last one. So any watch will do then. */
+	const uint64_t overdue_ms = call->rivalled && world->records.owing ? 0 : wish->overdue_ms;
 
 	if (ack_is_written(thread))
 		ack_update(process, thread);
@@ -79,7 +81,7 @@ static void call_update(const struct process *process, struct thread *thread, ui
 	}
 	for (unsigned i = 0; wish->overdue_ms && i < wish->n_names; i++) {
 		if ((call->watched & 1U << i) ||
-			!fold_watches(fold, wish->names[i], process->uid, wish->overdue_ms))
+			!fold_watches(fold, wish->names[i], process->uid, overdue_ms))
 			continue;
 		call->watched |= 1U << i;
 		call->watch_seq = seq;
@@ -87,9 +89,23 @@ static void call_update(const struct process *process, struct thread *thread, ui
 	}
 }
 
+/* Marks the calls whose watch this wish of the user `uid` may replace. */
+static void rivals_mark(uint32_t uid, const struct wish *wish)
+{
+	for (struct process *process = world->people; process < world->people + PEOPLE; process++)
+		for (unsigned t = 0; process->uid == uid && t < process->n_threads; t++) {
+			struct thread *other = &process->threads[t];
+
+			other->job.rivalled |= other->wish.overdue_ms != wish->overdue_ms &&
+				wishes_meet(&other->wish, wish);
+		}
+}
+
 void records_asked(const struct process *process, struct thread *thread)
 {
 	thread->job = (struct job_call){0};
+	if (thread->wish.overdue_ms)
+		rivals_mark(process->uid, &thread->wish);
 	call_update(process, thread, 0);
 }
 
