@@ -193,6 +193,13 @@ static void folder_lose(void)
 		world->vfiles[i].used &= !vfile_in_contents(&world->vfiles[i]);
 }
 
+/* A name may come back to its earlier file while a later file keeps it too. A real folder has only one of the two. */
+static void namesakes_lose(void)
+{
+	for (size_t i = 0; i < world->n_vfiles; i++)
+		world->vfiles[i].used &= vfile_find(world->vfiles[i].name) == &world->vfiles[i];
+}
+
 void vdisk_lose_power(struct dice *dice)
 {
 	for (size_t i = 0; i < world->n_vfiles; i++) {
@@ -213,6 +220,7 @@ void vdisk_lose_power(struct dice *dice)
 		memcpy(vfile->durable, vfile->data, vfile->len);
 		vfile->durable_len = vfile->clean = vfile->len;
 	}
+	namesakes_lose();
 	folder_lose();
 }
 
