@@ -2,8 +2,8 @@
  * the state directory, so it survives if that directory is emptied or replaced.
  *
  * The note is an extended attribute of the directory that the mount covers. If that cannot be written or would not
- * survive a reboot, the note is a file in the default state directory, provided that the log is in another one.
- * Neither is synced. */
+ * survive a reboot, the note is a file in the default state directory, unless the log is in that directory too.
+ * The note is never synced to the disk. */
 #ifndef FS_PROGRESS_H
 #define FS_PROGRESS_H
 

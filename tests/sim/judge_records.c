@@ -68,7 +68,7 @@ static void call_update(const struct process *process, struct thread *thread, ui
 	struct fold *fold = &world->records.fold;
 	struct job_call *call = &thread->job;
 	const struct wish *wish = &thread->wish;
-	/* A checkpoint that stands for several owed watches has only the last one. So any watch will do then. */
+	/* If a watch is replaced while the log cannot be written, only the later one is logged. So accept any then. */
 	const uint64_t overdue_ms = call->rivalled && world->records.owing ? 0 : wish->overdue_ms;
 
 	if (ack_is_written(thread))
@@ -89,7 +89,7 @@ static void call_update(const struct process *process, struct thread *thread, ui
 	}
 }
 
-/* Marks the calls whose watch this wish of the user `uid` may replace. */
+/* Sets job_call::rivalled in each call of the user `uid` whose watch the new request `wish` may replace. */
 static void rivals_mark(uint32_t uid, const struct wish *wish)
 {
 	for (struct process *process = world->people; process < world->people + PEOPLE; process++)

@@ -193,7 +193,7 @@ static void folder_lose(void)
 		world->vfiles[i].used &= !vfile_in_contents(&world->vfiles[i]);
 }
 
-/* A name may come back to its earlier file while a later file keeps it too. A real folder has only one of the two. */
+/* A power failure may undo the removal of a file, but not the creation of another with the same name. Keeps only one. */
 static void namesakes_lose(void)
 {
 	for (size_t i = 0; i < world->n_vfiles; i++)

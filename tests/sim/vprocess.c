@@ -272,8 +272,8 @@ bool __wrap_search_all(const struct search *search)
 	return !fails;
 }
 
-/* Returns the file that a process was found to have. Files of two mounts may have the same inode, so the address of its
- * spec tells which it is. */
+/* Returns the open file that `finding` describes. Files of two mounts may have the same inode, so this compares the
+ * pointer finding::spec, which points into the file's own struct. */
 static const struct file *file_found(const struct finding *finding)
 {
 	const struct process *process = process_of(finding->pid);

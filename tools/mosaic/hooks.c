@@ -97,7 +97,8 @@ static pid_t holder_kill(const struct run *run, const char *name)
 	return 0;
 }
 
-/* Kills the first worker that holds a tile's lock. Returns its pid, 0 if none was caught, or -1 if a holder is no worker. */
+/* Kills the first worker that holds a tile's lock, and returns its pid. Returns 0 if it finds no such worker, and -1 if a
+ * process other than a worker holds such a lock. */
 static pid_t tile_holder_kill(const struct run *run)
 {
 	char name[NAME_MAX], path[PATH_MAX], *claims;

@@ -441,8 +441,8 @@ void delete_pending_depart(struct machine *machine, const struct session *ended)
 void delete_pending_spare(struct machine *machine, const struct host_card *card);
 
 /* A file is deleted only when every host has reported that it does not have the file open. An idle host sends no batch
- * with such a report, but its heartbeats say how far it has come in the log. If the sender of `batch` has read all
- * heartbeats, this function raises each session's report::settled to the batch number that all hosts have reached. */
+ * with such a report. Its heartbeat serves instead: it means that the host's last report still holds at a later batch.
+ * If `batch` says which batch number all heartbeats have reached, this function stores that in each report::settled. */
 void delete_pending_beat_scan(struct machine *machine, const struct batch *batch);
 
 /* Returns true if a file that is still visible in a folder was marked for deletion after batch number `settled`. The

@@ -35,7 +35,8 @@ struct race {
 	uint64_t until_ns;
 };
 
-/* A ticket is this host's record of one request. It usually stays for as long as the hold that the request got. */
+/* A ticket is this host's record of one request. If the request is granted, the ticket usually stays until the lock is
+ * released. */
 struct ticket {
 	/* Node in requests::by_number, while the ticket's `request` is set. */
 	struct tree_node by_number;

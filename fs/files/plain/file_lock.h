@@ -65,7 +65,7 @@ void call_refuse(struct daemon *daemon, fuse_req_t req, enum err err, const stru
 
 /* Refuses a write with EIO if the lock of its open file is lost, and then returns true. In a cluster that check is made
  * when the write is committed, so this function only notes the lock's session for it, in host::call. Writes to a file
- * that was opened after it had been deleted are never committed, so those are checked here in a cluster too. */
+ * for which plain_removed() is true never reach the cluster's log, so those are checked here in a cluster too. */
 bool file_lock_fences(struct daemon *daemon, fuse_req_t req, const struct handle *handle);
 
 /* After a restart of the server, file_lock_revive() takes over the locks of an open file, and file_lock_repause()
