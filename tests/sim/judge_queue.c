@@ -24,7 +24,8 @@ static struct request *request_of(const struct log_entry *entry)
 /* Whether the request had been refused or interrupted by then, and came again because its server died before it said so. */
 static bool was_refused(const struct request *request, const struct hold *other)
 {
-	const uint64_t timeout_ms = request->wish.try ? 0 : request->wish.timeout_ms;
+	const bool tried_before = request->wish.try && request->sent_ns < world->revived_ns;
+	const uint64_t timeout_ms = tried_before ? 0 : request->wish.timeout_ms;
 
 	return (request->refused_seq && request->refused_seq < other->seq) ||
 		(request->renewed_seq && request->renewed_seq < other->seq) ||
