@@ -20,6 +20,8 @@ during() {
 	local demo
 	"$LOKT" demo mosaic --dir "$T/$1" --name "$1" --grid 64x64 --tile 4 --workers 2 --ttl 5m --kill-at 1% "${flags[@]}" >out 2>&1 &
 	demo=$!
+	wait_until 20 grep -qF "\"event\":\"auto-prune\",\"name\":\"$1" "$M/audit.jsonl" || fail "$1 has no kill: $(<out)"
+	keeps_exits || run "$1" 'exit 1' # an older kernel may hide the signal, and the kill then begins no record
 	wait_until 20 grep -qF "\"name\":\"$1" "$M/jobs.json" || fail "$1 begins no record: $(<out)"
 	"${@:2}"
 	kill -TERM $demo
