@@ -1,9 +1,9 @@
 /* Handles FUSE's RELEASE, the last close of a file. No process waits for the reply to a RELEASE, so those replies follow
  * the batch's other answers.
  *
- * The close of a hold without waiters is deferred until just before the next request, or until the end of the batch. If
- * the next request is an open by the holder, the holder has not crashed, and the server need not ask the kernel about the
- * holder. */
+ * At each close of a hold, the server must find out whether the holder has died. Asking the kernel is slow. So the close
+ * of a hold without waiters is deferred until just before the next request, or until the end of the batch. If the next
+ * request is an open by the holder, that proves that the holder is alive. */
 #ifndef FS_RELEASES_H
 #define FS_RELEASES_H
 

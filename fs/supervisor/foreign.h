@@ -11,8 +11,8 @@ enum foreign {
 	FOREIGN_REFUSED, /* refused: Lokt cannot work with it, or spells it differently */
 };
 
-/* Returns how to treat a general mount option, given as NAME or NAME=VALUE. For FOREIGN_REFUSED it stores the reason in
- * `*why`. */
+/* Returns how to treat a mount option that is not Lokt's own, given as NAME or NAME=VALUE. For FOREIGN_REFUSED it
+ * stores the reason in `*why`. */
 enum foreign foreign_find(const char *option, const char **why);
 
 #endif

@@ -1,5 +1,5 @@
-/* Tests rules 42 and 43 in fs/cluster/README.md: when a host joins, only the elders respond with a batch, and the other
- * hosts make no needless commits. See story.h. */
+/* Tests rules 42 and 43 in fs/cluster/README.md: when a host joins, only the three hosts with the oldest sessions (the
+ * elders) respond with a batch, and the other hosts make no needless commits. See story.h. */
 #include "fs/cluster/checks/checks.h"
 #include "story.h"
 

@@ -6,7 +6,7 @@
 
 #include "world.h"
 
-/* records.c */
+/* Defined in records.c: */
 
 /* Returns true if this seed tests job records. Its processes then watch jobs, report exit codes, delete job records and
  * read jobs.json. */
@@ -48,7 +48,7 @@ static inline bool file_has_jobs(const struct file *file)
 	return file->place == AT_ROOT && strcmp(file->text, "jobs.json") == 0;
 }
 
-/* judge_records.c */
+/* Defined in judge_records.c: */
 
 /* Checks the audit line with the number `seq`, and applies it to the reference model of the job records (fold.h). */
 void records_line(struct json line, uint64_t seq);

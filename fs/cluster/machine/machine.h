@@ -174,7 +174,8 @@ struct machine {
 	uint64_t last;    /* hash of the last applied batch */
 	uint64_t history; /* combined hash of all applied batches */
 	struct now now;   /* the cluster's time; `mono_ns` and `boot_ns` are always equal */
-	/* Number of the last batch that corrected the cluster's time of day for an outage. */
+	/* The cluster's clock can lose time during an outage. This is the number of the last batch that corrected the
+	 * time of day for such a loss. */
 	uint64_t shifted;
 	/* A cooldown whose token is below this value began before any outage that is still to be reported. Only such
 	 * cooldowns are shortened by the length of an outage. */
@@ -327,8 +328,8 @@ uint64_t gone_horizon(const struct machine *machine, bool superseded);
 void sessions_prune(struct machine *machine);
 void tombstones_prune(struct machine *machine);
 
-/* Returns the tombstone (the record of a removed session) of the session `id`. Failing that, returns the tombstone of
- * the same mount's next later session that has one, or NULL. */
+/* Searches the tombstones (records of removed sessions) for the session `id` and for later sessions of the same mount.
+ * Returns the tombstone of the earliest such session, or NULL if there is none. */
 const struct tombstone *tombstone_find(const struct machine *machine, struct session_id id);
 
 /* Counts the tombstones (records of removed sessions) whose session joined before batch number `joined` and ended in or

@@ -101,7 +101,8 @@ struct rivals {
 		uint64_t seen_ns;
 	} rows[RIVAL_ROWS];
 	/* The last time at which this host may have lost track of another mount's request with the option `latest`.
-	 * That happens when a load skips batches, and when one of `rows` is reused. */
+	 * That happens when this host loads a checkpoint instead of applying each batch, and when the table `rows` is
+	 * full and its oldest row is overwritten. */
 	uint64_t missed_ns;
 	/* True if the local requests with the option `latest` must be checked again, because there is a new one or this
 	 * struct has changed. rivals_run() does that check. */

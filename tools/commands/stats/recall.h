@@ -26,8 +26,8 @@ struct recall {
 void recall_make(
 	struct recall *recall, const cJSON *records, const char *name, int64_t uid, bool cluster);
 
-/* Looks up `run` by its token in `records`, the parsed jobs.json. If it is the last run of the job `name` there, copies
- * the exit code or signal into `run`. */
+/* Fills in the exit code or signal of `run` from `records`, the parsed jobs.json. Does nothing unless the last run of
+ * the job `name` has the same token as `run`. */
 void recall_outcome(struct run *run, const cJSON *records, const char *name);
 
 #endif
