@@ -75,7 +75,7 @@ static int line_replay(struct reading *reading, const char *line, size_t len)
 
 	record_init(&record, RECORD_KINDS, 0);
 	err = record_read(&scan, &record, part_replay, *reading->engine);
-	/* A line without a time gets the time 1. With 0, the engine would take its event as never having happened. */
+	/* To the engine, a timestamp of 0 means "never". So a log line without a timestamp is dated 1 ms after 1970 began. */
 	if (record.wall_ms == 0)
 		record.wall_ms = 1;
 	if (err == OK && (record.kind == RECORD_KINDS || scan.at != scan.end))
