@@ -8,18 +8,19 @@ cluster_sim = files(
 cluster_sim += files('cooldown_stories.c', 'job_stories.c', 'load_stories.c', 'member_stories.c', 'rate_stories.c', 'runner_stories.c')
 cluster_sim += files('job_acts.c', 'judge_jobs.c', 'record_stories.c', 'rights_stories.c', '../sim/fold.c', '../sim/fold_json.c')
 cluster_sim += files('freeze_acts.c', 'judge_freeze.c', 'label_stories.c', 'etcd_id_stories.c', 'judge_trouble.c', 'trouble_stories.c')
+cluster_sim += files('older_stories.c')
 cluster_heap = '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'
 lokt_cluster_sim = executable('lokt-cluster-sim', cluster_sim, link_with: cluster_lib, link_args: cluster_heap,
   dependencies: core, override_options: 'b_lto=false')
 programs += lokt_cluster_sim
-foreach name, args : {'rules': '1-63', 'seeds': '1-16', 'damage': '1-8'}
+foreach name, args : {'rules': '1-64', 'seeds': '1-16', 'damage': '1-8'}
   test('cluster-sim-' + name, lokt_cluster_sim, args: ['--' + name, args], suite: 'cluster-sim', timeout: limit, priority: 1)
 endforeach
 # Seeds that have failed in a search.
 foreach seed : ['59652050300042', '59652050301066', '59652050303523', '59652050305533', '812591562638663',
     '48151623400517', '48151623400566', '48151623402343', '712295686', '912290937', '1012294945',
     '1112303059', '1112303877', '21564539202919', '95039286200178', '98764999600153', '98764999607836',
-    '85909774312449']
+    '85909774312449', '37823627012329']
   test('cluster-sim-seed-' + seed, lokt_cluster_sim, args: ['--seed', seed], suite: 'cluster-sim', timeout: limit)
 endforeach
 test('runners_test', executable('runners_test', 'runners_test.c', link_with: [cluster_lib, core_story], dependencies: core),
