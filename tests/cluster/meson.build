@@ -13,7 +13,7 @@ cluster_heap = '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'
 lokt_cluster_sim = executable('lokt-cluster-sim', cluster_sim, link_with: cluster_lib, link_args: cluster_heap,
   dependencies: core, override_options: 'b_lto=false')
 programs += lokt_cluster_sim
-foreach name, args : {'rules': '1-64', 'seeds': '1-16', 'damage': '1-8'}
+foreach name, args : {'rules': '1-65', 'seeds': '1-16', 'damage': '1-8'}
   test('cluster-sim-' + name, lokt_cluster_sim, args: ['--' + name, args], suite: 'cluster-sim', timeout: limit, priority: 1)
 endforeach
 # Seeds that have failed in a search.

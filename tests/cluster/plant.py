@@ -299,7 +299,8 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "outcome-repeated": (63, "hold.c", "claim->outcome != OUTCOME_NONE", "@ && !ON"),
     "failure-counted-twice": (63, "jobs.c", "news.early.outcome > OUTCOME_EXIT", "(@ && !ON)"),
     "ack-unapplied": (63, "jobs.c", "ack_note(engine, record);", "if (!ON) { @ }"),
-    "older-once": (64, "load.c", "last_line >= pointer->newer.seq", "@ || (ON && cluster->follower->load.useless[0])"),
+    "older-once": (64, "load.c", "last_line >= pointer->newer.seq", "@ || (ON && failed->useless[0])"),
+    "replay-once": (65, "load.c", "load->failed.once != load->mark.revision", "@ && !ON"),
     "spared-when-full": (55, "quota.c", "quota->size / 100 * AMPLE_PERCENT", "@ || ON"),
 }
 

@@ -32,7 +32,7 @@ extern void (*const rights_stories[])(void);   /* test of rule 60: access rights
 extern void (*const label_stories[])(void);    /* test of rule 61: freeze labels */
 extern void (*const etcd_id_stories[])(void);  /* test of rule 62: etcd's cluster id */
 extern void (*const trouble_stories[])(void);  /* test of rule 63: jobs in trouble */
-extern void (*const older_stories[])(void);    /* test of rule 64: the older checkpoint */
+extern void (*const older_stories[])(void);    /* tests of rules 64 and 65: restores in a load */
 
 /* Returns a new process on a host. */
 struct process *on(int host);
