@@ -70,9 +70,11 @@ verify_chain "$T/rest" '*'
 # A server that crashes before it has sent the whole notice leaves that to the next one.
 same "the start of the notice" $'\n{"eve' "$(dd bs=6 count=1 status=none <&6)"
 lokt_die
-dd bs=4096 count=2 status=none <&6 >"$T/resumed"
+# The new server may delete another file, so that this reader misses more lines than the first one.
+sed '/^{"seq":/q' <&6 >"$T/resumed"
 exec 6<&-
-same "the notice after a crash" "$line" "$(sed -n 2p "$T/resumed")"
+same "the lines missed after a crash" $((count + $(tail -n 1 "$T/resumed" | jq .seq) - next)) \
+	"$(jq -s 'map(select(.event == "missed").count) | add' "$T/resumed")"
 
 # Offsets are never reused: SEEK_END lies behind all that ever was.
 at=$("$TRY" "open:rd:$M/audit" seek:end | sed -n 's/^seek //p')
