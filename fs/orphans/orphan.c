@@ -19,6 +19,11 @@
 #define LOOK_NS 1000000000ULL  /* between two looks */
 #define AWAIT_NS 1000000000ULL /* for outcomes, after a start; guard retries four times a second */
 
+/* A turn of the server's loop is slow if it takes longer than SLOW_NS. Slow turns extend the wait for outcomes by at most
+ * EXTENSION_NS in all. */
+#define SLOW_NS 10000000ULL
+#define EXTENSION_NS 20000000000ULL
+
 /* This very process, with a reference to be put back; NULL: it is gone, or not to be seen. */
 static struct process *process_find(struct process_id id)
 {
@@ -334,6 +339,16 @@ void orphans_recover(struct orphans *orphans)
 	orphans_settle(orphans, look_end(&look), true);
 	host_flush(orphans->host);
 	orphans->awaited_ns = clock_mono() + AWAIT_NS;
+	orphans->latest_ns = orphans->awaited_ns + EXTENSION_NS;
+}
+
+void orphans_extend(struct orphans *orphans, uint64_t begun_ns)
+{
+	const uint64_t turn_ns = orphans_are_awaited(orphans) ? clock_mono() - begun_ns : 0;
+	const uint64_t until_ns = orphans->awaited_ns + turn_ns;
+
+	if (turn_ns > SLOW_NS)
+		orphans->awaited_ns = until_ns < orphans->latest_ns ? until_ns : orphans->latest_ns;
 }
 
 /* Looks again at the keeper of an orphan, and so at all that it has. */
@@ -361,13 +376,13 @@ static void keepers_look(struct look *look)
 			keeper_look(look, look->orphans[i].keeper);
 }
 
-void orphans_look(struct orphans *orphans)
+void orphans_look(struct orphans *orphans, uint64_t begun_ns)
 {
 	struct look look;
 
 	if (orphans->count == 0)
 		return;
-	if (orphans->awaited_ns <= clock_mono())
+	if (orphans->awaited_ns <= begun_ns)
 		orphans->awaited_ns = 0;
 	orphans_listen(orphans);
 	look = look_begin(orphans);

@@ -4,7 +4,8 @@
  * it.
  *
  * A job that ended while no daemon ran has closed its descriptor, and still tries to report its outcome. So in a server's first
- * second an orphan that no process has stays, as a vacant hold (core/rules/vacancy.h), until that outcome arrives.
+ * second an orphan that no process has stays, as a vacant hold (core/rules/vacancy.h), until that outcome arrives. The time in
+ * which the server is blocked is not part of that second; see orphans_extend().
  *
  * Closing a descriptor of a dead mount is not told to the daemon of the next one, so the processes that have
  * one are looked at every second, and all when those have none any more. Once seen, a file is listened to
@@ -47,6 +48,7 @@ struct orphans {
 	struct closes closes;        /* what becomes of their files */
 	uint64_t next_ns; /* when to look again, CLOCK_MONOTONIC; it counts while there are any */
 	uint64_t awaited_ns; /* until when vacant ones stay, on that clock; 0: no longer */
+	uint64_t latest_ns;  /* orphans_extend() never moves `awaited_ns` past this */
 	bool incomplete;     /* one is missing from `all`, for lack of memory */
 };
 
@@ -57,8 +59,13 @@ void orphans_recover(struct orphans *orphans);
 /* When orphans_look() is due, on CLOCK_MONOTONIC; UINT64_MAX while there are none. */
 uint64_t orphans_deadline(const struct orphans *orphans);
 
-/* Looks again, and ends those that nobody has any more. */
-void orphans_look(struct orphans *orphans);
+/* Looks again, and ends those that nobody has any more. `begun_ns` is when this turn of the server's loop began. */
+void orphans_look(struct orphans *orphans, uint64_t begun_ns);
+
+/* Call this after the work of each turn of the server's loop, with the time at which that turn began. If the turn was slow,
+ * its duration is added to the wait for outcomes, since their senders had to wait for the server. A search of /proc or a
+ * sync of the log can make a turn slow. */
+void orphans_extend(struct orphans *orphans, uint64_t begun_ns);
 
 /* Some process that is watched has ended: orphans_look() is due now. */
 void orphans_hurry(struct orphans *orphans);

@@ -336,7 +336,7 @@ static void chores_do(struct daemon *daemon, uint64_t now_ns)
 	if (daemon->supervisor_ns && daemon->supervisor_ns <= now_ns)
 		supervisor_replace(daemon);
 	if (orphans_deadline(&daemon->orphans) <= now_ns) {
-		orphans_look(&daemon->orphans);
+		orphans_look(&daemon->orphans, now_ns);
 		requests_settle(daemon);
 	}
 	if (parking_deadline(daemon) <= now_ns)
@@ -378,6 +378,7 @@ static void loop_turn(struct loop *loop)
 	}
 	const bool frees = idle_names_free(loop->daemon, count);
 
+	orphans_extend(&loop->daemon->orphans, now.mono_ns);
 	if ((count == 0 || loop->backend->fd) && !loop->suspects && !frees && !spin(loop) &&
 		!fuse_session_exited(loop->daemon->session))
 		loop_look(loop, -1);

@@ -3,6 +3,7 @@
  *
  *	open fopen opendir readdir readlinkat statx     that call fails with ENOMEM
  *	hang                                            opendir() never returns
+ *	stall                                           opendir() creates $LOKT_BLIND.stalled, and waits until the fault is removed
  *	endless                                         readdir() finds new processes for ever
  *	wrap                                            each /proc/loadavg has a lower last pid
  *	forks                                           each /proc/stat counts 100,000 more processes
@@ -103,10 +104,21 @@ FILE *fopen64(const char *path, const char *mode)
 	return fmemopen(text, strlen(text), "r");
 }
 
+static void stall(void)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s.stalled", getenv("LOKT_BLIND"));
+	close(creat(path, 0600));
+	usleep(10000);
+}
+
 DIR *opendir(const char *path)
 {
 	while (hits("hang", path))
 		pause();
+	while (hits("stall", path))
+		stall();
 	return hits("opendir", path) ? NULL : REAL(opendir)(path);
 }
 

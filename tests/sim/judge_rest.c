@@ -14,12 +14,22 @@
 #define NOTICE_NS (11 * MS)  /* until it fails a request that waited in vain */
 #define CHAIN_MAX 2          /* the longest chain of groups in specs.c: a+b and b+d */
 
+#define EXTENSION_NS (20000 * MS) /* the most that is added to the first second */
+
+/* Returns the end of the server's first second. The time in which the server was blocked is added to it. */
+static uint64_t first_second_end(void)
+{
+	const struct judge *judge = &world->judge;
+
+	return judge->first_rest_ns + AWAIT_NS +
+		(judge->blocked_ns < EXTENSION_NS ? judge->blocked_ns : EXTENSION_NS);
+}
+
 /* Returns true if the server may keep a hold of an earlier mount only for its outcome, or has just ended it. */
 static bool is_vacant(const struct hold *hold)
 {
 	const struct process *process = process_of(hold->pid);
-	const uint64_t until_ns =
-		hold->ended ? hold->ended_ns + NOTICE_NS : world->judge.first_rest_ns + AWAIT_NS;
+	const uint64_t until_ns = hold->ended ? hold->ended_ns + NOTICE_NS : first_second_end();
 
 	return !hold->lease && hold->mount_id != world->kernel.mount_id &&
 		(hold->released || (hold->wish.bind && (!process || !process->alive))) &&
@@ -164,8 +174,10 @@ void judge_rest(void)
 	struct judge *judge = &world->judge;
 
 	judge_log();
-	if (judge->rested_life != world->lives)
+	if (judge->rested_life != world->lives) {
 		judge->first_rest_ns = world->mono_ns;
+		judge->blocked_ns = 0;
+	}
 	judge->rested_life = world->lives;
 	judge->behind = false;
 	if (log_failed(world->mono_ns) || !world->kernel.greeted)

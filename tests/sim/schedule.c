@@ -21,6 +21,8 @@ void time_pass(uint64_t ns)
 	world->mono_ns += ns;
 	world->boot_ns += ns;
 	world->wall_ns += (int64_t)ns;
+	if (world->busy)
+		world->judge.blocked_ns += ns;
 }
 
 void schedule_boot(void)

@@ -5,7 +5,6 @@
 
 #include <stdlib.h>
 
-#include "base/duration.h"
 #include "base/json.h"
 #include "base/moment.h"
 #include "base/system.h"
@@ -52,9 +51,10 @@ void vacancies_await(const struct mount *mount, const char *name)
 {
 	if (!status_may_be_vacant(mount, name) || !mount_is_young(mount))
 		return;
-	const int64_t end_ms = monotonic_ms() + AWAIT_MS;
-
-	do {
+	/* Only the naps count towards AWAIT_MS, since a daemon that replies slowly also keeps its holds longer. */
+	for (int napped_ms = 0; napped_ms < AWAIT_MS; napped_ms += NAP_MS) {
 		sleep_ms(NAP_MS);
-	} while (monotonic_ms() < end_ms && status_may_be_vacant(mount, name));
+		if (!status_may_be_vacant(mount, name))
+			return;
+	}
 }

@@ -6,16 +6,6 @@ skip_on_cluster 'There are no orphans'
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
 export LOKT_MOUNT=$M
 
-# reporter NAME: prints the process that reports the outcome of this job.
-reporter() {
-	pgrep -f -- "guard $1 .* $T\$"
-}
-
-has_closed() {
-	local pid
-	pid=$(reporter "$1") && [ -d "/proc/$pid" ] && [ -z "$(find "/proc/$pid/fd" -lname "*/locks/$1*")" ]
-}
-
 lokt_start
 guard good --every 1h --retry 1ms -- sh -c './work good; exit 0' "$T"
 guard bad --every 1h --retry 1ms -- sh -c './work bad; exit 3' "$T"
@@ -25,12 +15,7 @@ kill -KILL "$(<good.pid)" "$(<bad.pid)" "$(<mute.pid)"
 returns good 0
 returns bad 3
 returns mute 0
-wait_until 5 has_closed mute || fail "the reporter of an ended job keeps its descriptor"
-# Like a reporter in a container that never sees the next mount.
-mute=$(reporter mute)
-kill -STOP "$mute"
-echo "$mute" >reporter.stopped
-trap 'kill -KILL "$(<reporter.stopped)"; lib_jobs_end' EXIT
+courier_stop mute # as in a container that never sees the next mount
 lokt_launch
 "$LOKT" guard good --every 1h --retry 1ms --try -- touch good.again 2>/dev/null
 "$LOKT" guard bad --every 1h --retry 1ms --try -- touch bad.again
