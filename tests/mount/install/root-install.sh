@@ -44,7 +44,11 @@ line=$(grep -e '--upgrade .*mine' installed) || fail "it names no upgrade of the
 check "$line" as_user sh -c "$line"
 same "the program of the user's mount" "$prefix/sbin/loktfs" "$(program_at "$private" as_user)"
 let_go "$holder"
-check "the end of the user's mount" as_user fusermount3 -u "$private"
+# The server of the user's mount is slow to end, so it still runs when the removal begins.
+server=$(as_user cat "$private/status.json" | jq .daemon.pid)
+kill -STOP "$server"
+{ sleep 2 && kill -CONT "$server"; } &
+check "the end of the user's mount" umount -c -i "$private"
 
 echo '1;' >$packaged
 check "the removal" "$lib_tree/tools/install" --remove --prefix "$prefix"
