@@ -46,6 +46,7 @@ same "the program of the user's mount" "$prefix/sbin/loktfs" "$(program_at "$pri
 let_go "$holder"
 # The server of the user's mount is slow to end, so it still runs when the removal begins.
 server=$(as_user cat "$private/status.json" | jq .daemon.pid)
+echo "$server" >>"$T/daemons"
 kill -STOP "$server"
 { sleep 2 && kill -CONT "$server"; } &
 check "the end of the user's mount" umount -c -i "$private"
