@@ -19,8 +19,8 @@
 #define LOOK_NS 1000000000ULL  /* between two looks */
 #define AWAIT_NS 1000000000ULL /* for outcomes, after a start; guard retries four times a second */
 
-/* A turn of the server's loop is slow if it takes longer than SLOW_NS. Slow turns extend the wait for outcomes by at most
- * EXTENSION_NS in all. */
+/* A turn of the server's loop is slow if it takes longer than SLOW_NS. Slow turns extend the wait for the exit codes of
+ * ended jobs by at most EXTENSION_NS in all. */
 #define SLOW_NS 10000000ULL
 #define EXTENSION_NS 20000000000ULL
 

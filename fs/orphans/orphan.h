@@ -5,7 +5,7 @@
  *
  * A job that ended while no daemon ran has closed its descriptor, and still tries to report its outcome. So in a server's first
  * second an orphan that no process has stays, as a vacant hold (core/rules/vacancy.h), until that outcome arrives. The time in
- * which the server is blocked is not part of that second; see orphans_extend().
+ * which the server is too busy to answer is not part of that second; see orphans_extend().
  *
  * Closing a descriptor of a dead mount is not told to the daemon of the next one, so the processes that have
  * one are looked at every second, and all when those have none any more. Once seen, a file is listened to
@@ -59,7 +59,8 @@ void orphans_recover(struct orphans *orphans);
 /* When orphans_look() is due, on CLOCK_MONOTONIC; UINT64_MAX while there are none. */
 uint64_t orphans_deadline(const struct orphans *orphans);
 
-/* Looks again, and ends those that nobody has any more. `begun_ns` is when this turn of the server's loop began. */
+/* Checks which orphaned holds are still open in some process, and ends the others. `begun_ns` is when the current turn of
+ * the server's loop began. */
 void orphans_look(struct orphans *orphans, uint64_t begun_ns);
 
 /* Call this after the work of each turn of the server's loop, with the time at which that turn began. If the turn was slow,

@@ -96,14 +96,15 @@ outcome_is() {
 	same "the outcome of $1" "$2" "$(events "$end" | jq -c '[.exit, .signal]')"
 }
 
-# lib_courier_has_closed NAME: that job's courier has no descriptor of the lock. Sets `courier` to its pid.
+# lib_courier_has_closed NAME: the process that waits to report this job's outcome has closed the lock. Sets `courier` to
+# that process's pid.
 lib_courier_has_closed() {
 	courier=$(pgrep -f -- "guard $1 .* $T\$") && [ -d "/proc/$courier" ] &&
 		[ -z "$(find "/proc/$courier/fd" -lname "*/locks/$1*")" ]
 }
 
 # courier_stop NAME: sends SIGSTOP to the process that waits to report the outcome of an ended job, and sets `courier` to its
-# pid. The job's last argument must be $T. It replaces the EXIT trap with one that also kills that process.
+# pid. The job's last argument must be $T. This function also makes the EXIT trap kill the stopped process.
 courier_stop() {
 	wait_until 5 lib_courier_has_closed "$1" || fail "the courier of an ended job keeps its descriptor"
 	kill -STOP "$courier"

@@ -16,13 +16,13 @@
 
 #define EXTENSION_NS (20000 * MS) /* the most that is added to the first second */
 
-/* Returns the end of the server's first second. The time in which the server was blocked is added to it. */
+/* Returns the end of the server's first second. The time in which the server was busy is added to it. */
 static uint64_t first_second_end(void)
 {
 	const struct judge *judge = &world->judge;
 
 	return judge->first_rest_ns + AWAIT_NS +
-		(judge->blocked_ns < EXTENSION_NS ? judge->blocked_ns : EXTENSION_NS);
+		(judge->busy_ns < EXTENSION_NS ? judge->busy_ns : EXTENSION_NS);
 }
 
 /* Returns true if the server may keep a hold of an earlier mount only for its outcome, or has just ended it. */
@@ -176,7 +176,7 @@ void judge_rest(void)
 	judge_log();
 	if (judge->rested_life != world->lives) {
 		judge->first_rest_ns = world->mono_ns;
-		judge->blocked_ns = 0;
+		judge->busy_ns = 0;
 	}
 	judge->rested_life = world->lives;
 	judge->behind = false;

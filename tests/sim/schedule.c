@@ -22,7 +22,7 @@ void time_pass(uint64_t ns)
 	world->boot_ns += ns;
 	world->wall_ns += (int64_t)ns;
 	if (world->busy)
-		world->judge.blocked_ns += ns;
+		world->judge.busy_ns += ns;
 }
 
 void schedule_boot(void)

@@ -51,7 +51,8 @@ void vacancies_await(const struct mount *mount, const char *name)
 {
 	if (!status_may_be_vacant(mount, name) || !mount_is_young(mount))
 		return;
-	/* Only the naps count towards AWAIT_MS, since a daemon that replies slowly also keeps its holds longer. */
+	/* The limit counts only the time asleep, not the time waiting for replies. A daemon that is slow to reply also
+	 * keeps the holds of ended jobs longer. */
 	for (int napped_ms = 0; napped_ms < AWAIT_MS; napped_ms += NAP_MS) {
 		sleep_ms(NAP_MS);
 		if (!status_may_be_vacant(mount, name))

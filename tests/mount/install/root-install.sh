@@ -44,7 +44,7 @@ line=$(grep -e '--upgrade .*mine' installed) || fail "it names no upgrade of the
 check "$line" as_user sh -c "$line"
 same "the program of the user's mount" "$prefix/sbin/loktfs" "$(program_at "$private" as_user)"
 let_go "$holder"
-# The server of the user's mount is slow to end, so it still runs when the removal begins.
+# Pause the server of the user's mount for 2 s, so that it still exists when the removal begins.
 server=$(as_user cat "$private/status.json" | jq .daemon.pid)
 echo "$server" >>"$T/daemons"
 kill -STOP "$server"

@@ -9,7 +9,7 @@ export LOKT_MOUNT=$M
 with_library blind
 
 lokt_start
-hold staying stays # the daemon does not search once nothing of the old mount is open
+hold staying stays # the daemon searches only while a file of the old mount is open
 hold leaving leaves
 guard job --grace 1m -- sh -c './work job; exit 3' "$T"
 lokt_stop
