@@ -31,6 +31,9 @@ waiters() {
 gather() {
 	"$CROWD" wait "$1" "$L/$2@owner=w" >"$T/crowd.$2" & # a waiter keeps its label, so the user's name would count
 	gathered=$!
+	# Reading the metrics while waiters arrive would leave holes between them in the daemon's heap.
+	wait_until 30 grep -q started "$T/crowd.$2" || fail "the crowd did not start: $(cat "$T/crowd.$2")"
+	wait_until 30 idle 0.2 || fail "the daemon stays busy with the crowd"
 	wait_until 30 waiters "$3" || fail "$3 do not wait: $(grep ^lokt_waiters "$M/metrics")"
 	wait_until 10 idle 0.2 || fail "the daemon is busy with nothing"
 }
