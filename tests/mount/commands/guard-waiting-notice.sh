@@ -8,19 +8,16 @@ strace -o /dev/null true 2>/dev/null || skip "strace cannot trace here"
 lokt_start
 export LOKT_MOUNT=$M
 
-# descendant PID DEPTH: the process has a descendant so many generations down.
-descendant() {
-	local pids=$1 depth
-	for ((depth = 0; depth < $2; depth++)); do
-		pids=$(pgrep -d, -P "$pids") || return 1
-	done
+# The second process of the trace prints the notice. Its line stays, so a slow machine cannot miss it.
+notice_is_started() {
+	[ "$(grep -c 'prctl(' "$T/trace")" -ge 2 ]
 }
 
 # Each process stalls in its first prctl(2), which ties it to its parent's life. strace ends with the last process.
 hold holder x
-ASAN_OPTIONS=detect_leaks=0 strace -f -o /dev/null -e trace=prctl -e inject=prctl:delay_enter=1s:when=1 "$LOKT" guard x -- touch ran &
+ASAN_OPTIONS=detect_leaks=0 strace -f -o "$T/trace" -e trace=prctl -e inject=prctl:delay_enter=1s:when=1 "$LOKT" guard x -- touch ran &
 tracer=$!
-wait_until 10 descendant $tracer 3 || fail "no process is started for the notice"
+wait_until 10 notice_is_started || fail "no process is started for the notice"
 let_go "${holder:?}"
 wait_until 10 test -e ran || fail "the command does not run"
 wait_until 10 gone $tracer || fail "a process of guard is left"
