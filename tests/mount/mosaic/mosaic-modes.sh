@@ -103,6 +103,8 @@ stop_painter() {
 	workers | grep -qx "${painter:-none}" && kill -STOP "$painter" || return
 	sleep 0.05
 	[ "$(status "$tile" '.holder.pid // empty')" = "$painter" ] && return
+	# On a slow machine its TTL has passed already.
+	happened '.event == "stale-break" and .name == $tile and .pid == $pid' --arg tile "$tile" --argjson pid "$painter" && return
 	kill -CONT "$painter" # it had just let go
 	return 1
 }
