@@ -15,7 +15,7 @@ hosts_are() {
 
 etcd_start 1
 for name in a b c d e f; do
-	host_start "$name" session_ttl=3s
+	host_start "$name" session_ttl="${LOKT_TEST_PATIENCE:-3}s" # a slow machine must not end a session
 done
 on d
 hold holder job
@@ -30,6 +30,7 @@ etcd_ctl put lokt/test/beats/0000000000000002.0000000001 left-over >/dev/null
 wait_until 30 beats 'length == 3 and all(.version >= 4)' || fail "the idle hosts commit, or a beat is left over"
 on e
 wait_until 5 hosts_are 'live live live live live live' || fail "idle hosts do not show as live"
+refute "an idle host has lost its session" happened '.event == "gone"'
 queue waiter job
 wait_until 15 happened '.event == "forget"' || fail "a removed file stays"
 same "removed files that are gone" 1 "$(count '.event == "forget"')"
