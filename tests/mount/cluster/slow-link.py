@@ -9,13 +9,18 @@ import time
 from urllib.parse import urlsplit
 
 PIECE = 8192
+BURST = 0.1  # seconds of lost time that the link makes up for, so that a slow machine does not lower its rate
 
 
 def carry(source: socket.socket, sink: socket.socket) -> None:
+    due = 0.0
     with contextlib.suppress(OSError):
         while data := source.recv(PIECE):
             os.write(1, b"%d\n" % len(data))
-            time.sleep(len(data) / int(sys.argv[3]))
+            now = time.monotonic()
+            due = max(due, now - BURST) + len(data) / int(sys.argv[3])
+            if due > now:
+                time.sleep(due - now)
             sink.sendall(data)
     with contextlib.suppress(OSError):
         sink.shutdown(socket.SHUT_RDWR)
