@@ -7,6 +7,9 @@
 
 mounts=(--mount "$T/a" "--mount=$T/b" --mount "$T/c")
 small=(--grid 6x3 --tile 2 --workers 6 --tile-delay 0 --chunk-size 6)
+# A slow machine must neither end a session nor let the long mosaic finish before the last fault.
+slowness=${LOKT_TEST_PATIENCE:-1}
+session=session_ttl=${slowness}s
 
 # holder_stop HOST: stops a worker of $run that holds a lock on that host, and sets `holder`.
 holder_stop() {
@@ -82,10 +85,10 @@ code 0 demo mosaic --mount "$M" --dir "$T/alone" "${small[@]}"
 etcd_start 3
 leader=$(etcd_leader)
 ETCD_OPTIONS=${ETCD_OPTIONS//127.0.0.1/localhost} # the hosts a and b look up the name of etcd
-host_start a session_ttl=1s
-host_start b session_ttl=1s
+host_start a "$session"
+host_start b "$session"
 # Pausing the leader causes an election, and cuts off this host.
-ETCD_OPTIONS=etcd=${ETCD_URLS[leader]} host_start c session_ttl=1s
+ETCD_OPTIONS=etcd=${ETCD_URLS[leader]} host_start c "$session"
 host_start other cluster=other
 
 for pair in 'a m' 'm a' 'a other'; do
@@ -100,7 +103,7 @@ lokt_stop
 
 # This mosaic outlasts all the faults.
 shows 120x30 env -u NO_COLOR COLORTERM=truecolor "$LOKT" demo mosaic "${mounts[@]}" --dir "$T/long" --name long \
-	--grid 64x48 --tile 1 --workers 3 --tile-delay 300ms --fps 10
+	--grid 64x48 --tile 1 --workers 3 --tile-delay $((300 * slowness))ms --fps 10
 sees 'host .* c  serving +[1-9]'
 press h
 wait_until 10 host_colours || fail "no tile has the colour of b"
@@ -114,12 +117,12 @@ sees 'FROZEN'
 sees '[0-9]  freeze 10 s'
 press u
 check "the dead mount is cleared" fusermount3 -uz "$M"
-host_start a session_ttl=1s
+host_start a "$session"
 paints a
 
 survives unmounted b host_unmount --two-phase
 wait_until 10 lokt_ended || fail "the mosaic keeps the daemon of b alive"
-host_start b session_ttl=1s
+host_start b "$session"
 paints b
 
 survives cut c leader_pause
