@@ -5,21 +5,24 @@
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 need python3
 
+# A slow machine gets longer TTLs. Its link is slower by the same factor, so the load still outlasts them.
+ttl=$((2 * ${LOKT_TEST_PATIENCE:-3}))
+
 etcd_start 1
 host_start b
 port=$(etcd_port)
-python3 "$lib_tree/tests/mount/cluster/slow-link.py" "$port" "${ETCD_URLS[0]}" 500000 >carried &
+python3 "$lib_tree/tests/mount/cluster/slow-link.py" "$port" "${ETCD_URLS[0]}" $((3000000 / ttl)) >carried &
 wait_until 10 grep ready carried || fail "the link does not start"
-ETCD_OPTIONS=etcd=127.0.0.1:$port host_start a session_ttl=6s
+ETCD_OPTIONS=etcd=127.0.0.1:$port host_start a session_ttl=${ttl}s
 for ((i = 0; i < 20; i++)); do # in pieces, so that a never lags
 	head -c 250000 /dev/urandom >"b/files/$i"
 	catch_up a
 done
 
-"$LOKT" guard job --ttl 6s -- sh -c ': >started; until [ -e done ]; do sleep 0.1; done' 2>said &
+"$LOKT" guard job --ttl ${ttl}s -- sh -c ': >started; until [ -e done ]; do sleep 0.1; done' 2>said &
 job=$!
 wait_until 10 test -e started || fail "the job does not start: $(<said)"
-"$LOKT" guard left --ttl 6s -- sh -c '(until [ -e done ]; do sleep 0.1; done; : >outlasted) &' # its warden has no descriptor
+"$LOKT" guard left --ttl ${ttl}s -- sh -c '(until [ -e done ]; do sleep 0.1; done; : >outlasted) &' # its warden has no descriptor
 
 declare -A others=()
 # other NAME COMMAND…: starts a job under this command.
@@ -32,9 +35,9 @@ other() {
 view=()
 # shellcheck disable=SC2016 # the inner shell expands it
 unshare -m true 2>/dev/null && view=(unshare -m sh -c 'mount -i -o remount,bind,ro "$0" && exec "$@"' "$M")
-other close "$LOKT" guard close --ttl 6s --close
+other close "$LOKT" guard close --ttl ${ttl}s --close
 other reenter "$LOKT" guard reenter -- "$LOKT" guard reenter --reenter
-other view "${view[@]}" "$LOKT" guard view --ttl 6s -- "$LOKT" guard view --reenter
+other view "${view[@]}" "$LOKT" guard view --ttl ${ttl}s -- "$LOKT" guard view --reenter
 exec 5<>a/locks/broken 6<a/status/job.json
 token=$(jq .token <&5)
 
