@@ -201,9 +201,12 @@ class Lane:
             self.violate(f"overlap: pid {other.pid} began beside pid {job.pid} on their own host {host}")
 
     def await_end(self, job: Job) -> None:
-        """The job never ends by itself. When it has been killed, all contenders must get the lock again."""
-        limit = PROMPTLY + (KILL_AFTER if "$KILL_AFTER" in self.recipe.line else 0)
-        if self.contest.wait(lambda: not job.works(), limit, 0.01):
+        """The job never ends by itself. When it has been killed, all contenders must get the lock again.
+
+        A host cannot learn of a break while the proof restarts its server, so that time does not count."""
+        limit, begun = PROMPTLY + (KILL_AFTER if "$KILL_AFTER" in self.recipe.line else 0), time.monotonic()
+        self.contest.wait(lambda: not job.works() or self.site.calm_since(begun, job.contender.host) > limit, limit + self.patience, 0.01)
+        if not job.works():
             self.score.delays.setdefault(self.recipe.name, []).append(time.monotonic() - self.struck)
             self.outcomes.ask_last(job.contender.host, [self.contest.lock])
             self.rotate(None, strict=False)

@@ -145,6 +145,12 @@ class Site:
         """Returns the kinds of the faults that were at work on this host at some moment in this time."""
         return [episode.kind for episode in self.episodes if episode.ended >= since and episode.begun <= until and host in episode.hosts]
 
+    def calm_since(self, since: float, host: str) -> float:
+        """Returns the seconds since this time in which no fault was at work on this host."""
+        now = time.monotonic()
+        return now - since - sum(min(episode.ended, now) - max(episode.begun, since)
+                                 for episode in self.episodes if episode.ended >= since and host in episode.hosts)
+
     def end(self) -> None:
         if self.lab:
             self.lab.end()
