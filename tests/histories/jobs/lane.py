@@ -59,7 +59,8 @@ class Lane:
         """A kill or a skip needs a fault that the second table blames for it, or a machine that was measured to be too slow."""
         if self.score.allow(contest.recipe, loss, kinds):
             return
-        if why := self.site.gauge.starvation(now := time.monotonic()):
+        now = time.monotonic()
+        if why := self.site.gauge.starvation(now) or (self.site.long_restart() if contest.recipe.must_commit else None):
             self.score.note_starved(why, now)
         else:
             self.score.violate(f"{loss.value}: {text}; lock {contest.title}; the faults meanwhile: {', '.join(kinds[-4:]) or 'none'}")

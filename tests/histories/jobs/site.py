@@ -59,6 +59,7 @@ class Site:
     def __init__(self, directory: str, build: str, hosts: int, ttl: int, old: Optional[str]) -> None:
         """The hosts begin on the daemon `old`, if there is one."""
         self.directory, self.build, self.ttl = directory, build, ttl
+        self.grace_ms = max(5000, 800 * ttl)
         self.guard_help = command(f"{build}/lokt", "guard", "--help")
         self.has_records = "--overdue-after" in self.guard_help
         self.lab: Optional[Cluster] = None
@@ -113,7 +114,7 @@ class Site:
 
     def environment(self, host: str) -> dict[str, str]:
         return {**os.environ, **PROGRAMS, "PATH": f"{self.programs}:{PROGRAMS['PATH']}", "JOBS": str(JOBS), "TTL": str(self.ttl),
-                "GRACE": f"{max(5000, 800 * self.ttl)}ms", "POLL": "0.125" if self.lab else "0.05",  # a cluster commits each poll
+                "GRACE": f"{self.grace_ms}ms", "POLL": "0.125" if self.lab else "0.05",  # a cluster commits each poll
                 "LOKT_MOUNT": self.mounts[host].path, "RUN": self.run(host), "HOME": str(self.directory),
                 "WATCH": f"--overdue-after {WATCH_MS}ms" if self.has_records else ""}
 
@@ -144,6 +145,15 @@ class Site:
     def faults_since(self, since: float, host: str, until: float = math.inf) -> list[str]:
         """Returns the kinds of the faults that were at work on this host at some moment in this time."""
         return [episode.kind for episode in self.episodes if episode.ended >= since and episode.begun <= until and host in episode.hosts]
+
+    def long_restart(self) -> Optional[str]:
+        """Describes a restart of a cluster's server that was meant to be quick, but has just outlasted the short --grace."""
+        now = time.monotonic()
+        for episode in reversed(self.episodes if self.lab else []):
+            seconds = min(episode.ended, now) - episode.begun
+            if episode.kind in ("kill-server", "upgrade") and episode.ended > now - self.ttl and seconds > self.grace_ms / 1000:
+                return f"the server of {episode.hosts[0]} took {seconds:.1f} s to restart"
+        return None
 
     def calm_since(self, since: float, host: str) -> float:
         """Returns the seconds since this time in which no fault was at work on this host."""
