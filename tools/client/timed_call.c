@@ -75,11 +75,11 @@ void descriptors_drop(int kept, int also_kept)
 	for (const struct dirent *entry; (entry = readdir(list));) {
 		const int fd = (int)strtol(entry->d_name, NULL, 10);
 
-		if (*entry->d_name == '.' || fd == kept || fd == also_kept || fd == STDERR_FILENO ||
-			fd == dirfd(list) || is_folder(fd))
+		if (*entry->d_name == '.' || fd == kept || fd == also_kept || fd == dirfd(list) ||
+			is_folder(fd))
 			continue;
 		close(fd);
-		if (fd < STDERR_FILENO)
+		if (fd <= STDERR_FILENO)
 			open("/dev/null", O_RDWR);
 	}
 	closedir(list);
@@ -110,14 +110,9 @@ char *timed_call_with(int ms, int kept, char *(*act)(const void *data), const vo
 	return text;
 }
 
-char *timed_call_for(int ms, char *(*act)(const void *data), const void *data)
-{
-	return timed_call_with(ms, -1, act, data);
-}
-
 char *timed_call(char *(*act)(const void *data), const void *data)
 {
-	return timed_call_for(TIMED_CALL_MS, act, data);
+	return timed_call_with(TIMED_CALL_MS, -1, act, data);
 }
 
 char *timed_call_in_ttl(int64_t ttl_ms, int kept, char *(*act)(const void *data), const void *data)

@@ -1,5 +1,6 @@
 /* Runs a function in a child process with a time limit, so that a mount that hangs cannot block the caller. The child
- * may stay stuck in the mount after that limit. So it first drops its descriptors, since any of them may hold a lock. */
+ * may stay stuck in the mount after that limit. So it first closes its descriptors: each may hold a lock, or be a pipe whose
+ * reader waits for its end. */
 #ifndef TOOLS_TIMED_CALL_H
 #define TOOLS_TIMED_CALL_H
 
@@ -12,19 +13,16 @@
  * the errno of `act` if `act` returns NULL, or with ETIMEDOUT after TIMED_CALL_MS. */
 char *timed_call(char *(*act)(const void *data), const void *data);
 
-/* Runs `act` in another process and returns its text, as timed_call() does, but gives up with ETIMEDOUT after `ms`. */
-char *timed_call_for(int ms, char *(*act)(const void *data), const void *data);
-
-/* As timed_call_for(), but the child keeps the descriptor `kept`, unless that is -1. If `kept` holds a lock, `act` must use it
- * for its first request, and close it before any other. */
+/* As timed_call(), but gives up after `ms`, and the child keeps the descriptor `kept`, unless that is -1. An `act` that prints
+ * messages needs STDERR_FILENO. If `kept` holds a lock, `act` must close it after its first request. */
 char *timed_call_with(int ms, int kept, char *(*act)(const void *data), const void *data);
 
 /* As timed_call_with(), for the time after a grant in which nothing renews the hold yet. Gives up after 2 seconds, or after a
  * quarter of `ttl_ms` if that is sooner. 0 means no TTL. */
 char *timed_call_in_ttl(int64_t ttl_ms, int kept, char *(*act)(const void *data), const void *data);
 
-/* In a child that may get stuck in the mount: closes all descriptors but standard error and these two, which may be -1.
- * Standard input and output become /dev/null. Folders stay open, since --mount may name one as /dev/fd/N. */
+/* For a child that may get stuck in the mount: closes all descriptors but these two, which may be -1. The standard ones
+ * become /dev/null. Folders stay open, since --mount may name one as /dev/fd/N. */
 void descriptors_drop(int kept, int also_kept);
 
 /* Kills the child process `pid` with SIGKILL. Waits at most 100 ms for its end, because it may be stuck in a request to the

@@ -51,7 +51,7 @@ static int teller_run(void *data)
 		return 0;
 	copy = _Fork(); /* it needs a heap of its own, and may hang in the mount */
 	if (copy == 0) {
-		descriptors_drop(-1, -1);
+		descriptors_drop(STDERR_FILENO, -1);
 		if (ends_with(self))
 			waiting_say(notice->mount, notice->deed, notice->request, notice->waiter);
 		_exit(0);

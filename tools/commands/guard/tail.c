@@ -129,7 +129,7 @@ static int64_t start_find(const struct duty *duty)
 	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000 - (boot_ms() - duty->granted_ms);
 }
 
-/* For timed_call_for(). */
+/* For timed_call(). */
 static char *failure_keep(const void *data)
 {
 	const struct failure *failure = data;
@@ -156,5 +156,6 @@ static char *failure_keep(const void *data)
 void tail_keep(const struct duty *duty, struct tail tail)
 {
 	if (!strchr(duty->request->names, '/')) /* locks on files have no records */
-		free(timed_call_for(KEEP_MS, failure_keep, &(struct failure){duty, tail}));
+		free(timed_call_with(
+			KEEP_MS, STDERR_FILENO, failure_keep, &(struct failure){duty, tail}));
 }

@@ -76,15 +76,13 @@ static char *sample_write(const struct mount *mount)
 	return NULL;
 }
 
-/* For timed_call(). The reader ends without freeing anything. If it is stuck it outlasts the command, so it must not keep
- * the command's pipes open. */
+/* For timed_call(). The reader ends without freeing anything. */
 static char *reader_run(const void *data)
 {
 	const struct reader *reader = data;
 	struct mount mount;
 
-	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
-		dup2(reader->messages, fd);
+	dup2(reader->messages, STDERR_FILENO);
 	char *text = mount_find(&mount, reader->where) == 0 ? sample_write(&mount) : NULL;
 
 	errno = SAID;

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <unistd.h>
 
 #include "base/duration.h"
 #include "base/json.h"
@@ -206,15 +205,13 @@ static void descriptions_read(cJSON *records, const struct mount *mount)
 	}
 }
 
-/* For timed_call(), as in sample.c: the writer ends without freeing anything, and keeps no pipe of the command open. */
+/* For timed_call(). The writer ends without freeing anything. */
 static char *writer_run(const void *data)
 {
 	static struct lanes lanes; /* too large for a small stack */
 	const struct page *page = data;
 	struct mount mount;
 
-	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
-		close(fd);
 	if (mount_look(&mount, page->where) != 0) {
 		errno = ENOTCONN;
 		return NULL;
@@ -234,7 +231,8 @@ bool page_print(const struct page *page)
 	struct edition bare = {.page = page};
 	struct markup markup = {.out = stdout};
 	char failure[LINE_TEXT];
-	char *text = page->rows->count > 0 ? timed_call_for(PATIENCE_MS, writer_run, page) : NULL;
+	char *text =
+		page->rows->count > 0 ? timed_call_with(PATIENCE_MS, -1, writer_run, page) : NULL;
 
 	if (page->rows->count > 0 && !text) {
 		snprintf(failure, sizeof(failure),
