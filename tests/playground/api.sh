@@ -107,6 +107,7 @@ table "bad bodies" <<EOF
 0 GET /_playground/benchmark/status?from=-1 | |            | 400 | json["field"] == "from"
 0 POST $locks/freeze | | {"name":"a","seconds":1e999}      | 400 | json["field"] == "seconds"
 0 POST $locks/freeze | | {"name":"a","seconds":9,"reason":"a\nb"} | 400 | json["field"] == "reason"
+0 POST $locks/freeze | | {"name":"a","seconds":9,"reason":"and so"} | 400 | "begin with 'and'" in json["error"]
 0 POST $locks/freeze | | ='{"name":"a","seconds":9,"reason":"%s"}' % ("a" * 128) | 400 | json["field"] == "reason"
 0 POST $locks/break  | | {"name":"a"}                      | 400 | json["field"] == "token"
 0 POST $locks/break  | | {"name":"a","token":1.5}          | 400 | json["field"] == "token"

@@ -111,8 +111,11 @@ static void freeze(struct http_request *request)
 			DESCRIBE(request, files, job_lokt, "freeze", name,
 				duration_word(seconds, word), *reason ? "--reason" : NULL, reason),
 			"%s is frozen for %g s", name, seconds);
+	else if (errno == EINVAL && fd < 0)
+		field_refuse(request, "name", "printable text");
 	else if (errno == EINVAL)
-		field_refuse(request, fd < 0 ? "name" : "reason", "printable text");
+		field_refuse(request, "reason",
+			"printable text that is not a duration and does not begin with 'and'");
 	else
 		http_mount_error(request, what, errno);
 	if (fd >= 0)
