@@ -58,8 +58,8 @@ async function awaitRun(node) {
 
 /** Starts a long run on a node other than the page's, and kills that node. */
 async function crash() {
-	const [node, spare] = healthyNodes().filter((id) => id !== cluster?.node_id);
-	if (spare === undefined) throw new Error('no node was killed: the cluster would lose its quorum; wait until all three nodes are healthy');
+	const [node] = healthyNodes().filter((id) => id !== cluster?.node_id);
+	if (healthyNodes().length < 3) throw new Error('no node was killed: the cluster would lose its quorum; wait until all three nodes are healthy');
 	await start(node, { seconds: 20 });
 	await awaitRun(node);
 	return order('kill', node, { signal: 'KILL' });
