@@ -25,8 +25,8 @@ headline() {
 	esac
 }
 
-# Prints JOB, STATE and NOW of each row. At least two blanks separate the board's columns. RUNS may be empty, and LAST OK is then
-# the third field.
+# Prints the columns JOB, STATE and NOW of each row. At least two blanks separate the columns. The column RUNS may be empty,
+# which makes LAST OK the third field.
 rows() {
 	printf '%s\n' "$board" | awk -F '  +' 'NR > 1 {
 		first = $3 ~ /never|[0-9]/ ? 4 : 5
@@ -36,8 +36,8 @@ rows() {
 	}'
 }
 
-# NOW can have other users' text. A block of code turns off Markdown, and look-alikes of @ and < mention nobody.
-# Discord takes 2,000 characters, and the others take more. So the rows get 1,700 bytes.
+# The column NOW may contain other users' text. A code block turns off Markdown, and replacing @ and < with look-alikes prevents
+# mentions. The rows are limited to 1,700 bytes, since Discord accepts only 2,000 characters.
 rows_for_chat() {
 	rows | sed "s/\`/'/g; s/@/＠/g; s/</‹/g" | LC_ALL=C awk '
 		NR == 1 { print "```" }
@@ -64,7 +64,7 @@ deliver() {
 		headline && rows
 	elif [ -n "$key" ]; then
 		text=$({ headline && rows_for_chat; } | json_escape)
-		# A redirection delivers nothing, so it must fail.
+		# An HTTP redirect does not deliver the message, so these options make curl fail on one.
 		post "{\"$key\":\"$text\"}" -H 'Content-Type: application/json' --location --max-redirs 0
 	else
 		post "$summary"

@@ -2,8 +2,8 @@
 # Builds Lokt, and explains what this machine lacks. tools/quickstart, tools/install, tools/test and examples/playground.sh
 # source this file at the top of the checkout.
 
-# The options of build-quick/. -Og compiles in about half the time of a release. Warnings are no errors there, so a newer
-# compiler fails nobody's first run.
+# The options of build-quick/. -Og compiles in about half the time of a release. Warnings are not errors there, so a newer
+# compiler's warnings cannot break a user's first build.
 quick_options='-Doptimization=g -Ddebug=false'
 
 # The README's command that makes the mount point.
@@ -61,8 +61,8 @@ build_step() {
 	exit 1
 }
 
-# build_in DIR OPTIONS TARGET…: builds these there. It sets that folder up anew if the checkout has moved, or if a target
-# needs a library that was installed since.
+# build_in DIR OPTIONS TARGET…: builds the targets in DIR. It runs meson setup with OPTIONS if DIR is new, if the checkout has
+# moved, or if a target needs a library that was installed after the last setup.
 build_in() {
 	folder=$1 options=$2
 	shift 2

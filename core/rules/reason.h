@@ -10,8 +10,8 @@ struct engine;
 /* Returns true if a write to a hold or a lease begins with the word `reason`. */
 bool reason_is_meant(const char *text, size_t len);
 
-/* A buffered file can join two commands into one write, as in "reason x\nexit 3\n". Returns the failure that the last
- * whole line of such a write reports, or OUTCOME_NONE. */
+/* A client that buffers its output can join two commands into one write, as in "reason x\nexit 3\n". If the write ends with a
+ * whole line that reports a failure, returns that outcome. Otherwise returns OUTCOME_NONE. */
 uint32_t reason_joined_failure(const char *text, size_t len);
 
 /* Parses a write of `reason TEXT`, for which reason_is_meant() is true, and stores TEXT in `reason`. A joined failure is

@@ -85,8 +85,8 @@ struct carry_file {
 	uint32_t session;
 	bool undelivered; /* nobody got it, and it is to be closed */
 	union {
-		bool taking;   /* a lease that a refused command gives back */
-		bool writable; /* of the file renew; 0.7.0 and earlier leave it false */
+		bool taking; /* a lease that a refused command gives back */
+		bool writable; /* the file `renew` is open for writing; 0.7.0 and earlier leave this false */
 	};
 	bool pending, privileged; /* a freeze that begins when it is closed */
 	union {

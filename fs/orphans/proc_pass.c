@@ -38,7 +38,7 @@ static int32_t newest_read(int32_t *threads)
 	if (fscanf(file, "%*s %*s %*s %*d/%d %d", threads, &pid) != 2)
 		pid = 0;
 	fclose(file);
-	/* In an LXC container, lxcfs serves that file with the host's last pid. */
+	/* Prefer ns_last_pid. In an LXC container, /proc/loadavg comes from lxcfs and shows the host's last pid. */
 	return pid > 0 ? namespace_newest_read(pid) : 0;
 }
 

@@ -206,7 +206,8 @@ static size_t failure_len(const char *data, size_t size)
 	return is_numbered(line, "exit", 1, 255) || is_numbered(line, "signal", 1, 64) ? len : 0;
 }
 
-/* What the daemon has to say of a write that begins with `reason`. Only a lock takes a failure in the same write. */
+/* Returns the errno expected for a write that begins with `reason`, or 0. A lock accepts a last line such as "exit 3" in the
+ * same write, and a lease refuses it. */
 static int joined_expected(enum file file, const char *data, size_t size)
 {
 	size_t len = size - failure_len(data, size);

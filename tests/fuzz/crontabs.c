@@ -1,5 +1,5 @@
-/* The input of lokt cron. The reader loses no byte. Each job gets a valid name and a valid watch, and unwrapping its guarded
- * command gives the original. */
+/* Fuzzes the input of lokt cron. Parsing a crontab and writing it back must reproduce every byte. A job must get a valid name,
+ * and an --overdue-after time above its longest gap. Unwrapping a guarded command must give the original. */
 #include <string.h>
 
 #include "tools/base/str.h"
@@ -72,7 +72,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (size_t i = 0; i < crontab.count; i++) {
 		if (crontab.lines[i].kind != CRON_JOB)
 			continue;
-		if (!measured) /* one walk through thirty years is enough for an input */
+		if (!measured) /* check one schedule per input, since that may scan thirty years */
 			schedule_check(crontab.lines[i].schedule);
 		measured = true;
 		command_check(crontab.lines[i].command);

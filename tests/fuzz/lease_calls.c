@@ -1,5 +1,5 @@
-/* The argument of LEASE_IOCTL, on a mount where the caller has the lease b. A call succeeds exactly if its verb is known and its
- * spec names that lease. The lease ends only with a release that has succeeded. */
+/* Fuzzes the argument of LEASE_IOCTL, on a mount where the caller holds the lease b. A call must succeed exactly when
+ * should_succeed() predicts it. Only a successful release may end the lease. */
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
@@ -16,7 +16,7 @@ struct lease_story {
 	struct lease_ioctl call;
 	bool writable;
 	int stage;
-	struct asked *asked; /* the last */
+	struct asked *asked; /* the latest request */
 };
 
 static struct asked *create_ask(struct kernel *kernel)
@@ -86,7 +86,8 @@ static enum turn story_next(struct kernel *kernel)
 	return TURN_REQUEST;
 }
 
-/* An input has the mode of `renew`, the byte that fills the argument, and then the start of the argument. */
+/* Byte 0 of the input chooses whether `renew` is open for writing. The rest from byte 2 on is the ioctl's argument, which is
+ * padded with the value of byte 1. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	static struct kernel kernel;

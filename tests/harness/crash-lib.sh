@@ -5,7 +5,7 @@
 #
 # A test that clears the environment must pass LD_PRELOAD on. One that preloads another library must add it to LD_PRELOAD.
 
-# crashlog_begin FOLDER: makes the folder. From now on, all programs load the library from it.
+# crashlog_begin FOLDER: creates FOLDER with lokt-crashlog.so in it. All programs started afterwards preload that library.
 crashlog_begin() {
 	local built=${LOKT_BUILD-}/lokt-crashlog.so library=$1/lokt-crashlog.so
 	mkdir -m 777 "$1" && : >"$1/intended" || return
@@ -15,11 +15,11 @@ crashlog_begin() {
 		cc -D_GNU_SOURCE -shared -fPIC -o "$library" "$(dirname "${BASH_SOURCE[0]}")/crashlog.c"
 	fi && chmod 755 "$library" || return
 	export LOKT_CRASHLOG=$1 LD_PRELOAD=$library
-	# A server that halted would be restarted, and would get the same request again.
+	# UBSan must not halt a server. Its replacement would get the same request, and halt too.
 	export UBSAN_OPTIONS=${UBSAN_OPTIONS-}:halt_on_error=0:print_stacktrace=1
 }
 
-# crash_send SIGNAL PID: crashes a program of Lokt on purpose. It excuses only this signal to this process.
+# crash_send SIGNAL PID: crashes a program of Lokt on purpose. crashlog_check then ignores this signal for this process only.
 crash_send() {
 	echo "(pid $2) crashed: SIG$1 from another process" >>"$LOKT_CRASHLOG/intended"
 	kill "-$1" "$2"

@@ -1,4 +1,4 @@
-/* lokt-crashlog.so, for LD_PRELOAD: records what a test would not hear, since a daemon has no standard error and its supervisor
+/* lokt-crashlog.so, for LD_PRELOAD: records faults that a test would miss, since a daemon has no standard error and its supervisor
  * replaces a crashed server. It appends to files in the folder from which it was loaded, and crash-lib.sh reads them.
  *
  *	report.PID   the output of sanitizers, a failed assert(), and a fatal signal
@@ -48,7 +48,7 @@ static int file_open(const char *name)
 	const int fd = (int)syscall(
 		SYS_openat, AT_FDCWD, path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
 
-	syscall(SYS_fchmod, fd, 0666); /* a test has several users */
+	syscall(SYS_fchmod, fd, 0666); /* processes of other users may append to the same file */
 	return fd;
 }
 
@@ -66,7 +66,7 @@ static void file_finish(int fd, const char *text)
 	syscall(SYS_close, fd);
 }
 
-/* Lets this library come before the sanitizer's own. */
+/* Turns off ASan's check that its runtime is loaded first, since this library is preloaded before it. */
 const char *__asan_default_options(void)
 {
 	return "verify_asan_link_order=0";
@@ -115,7 +115,8 @@ static void crash_report(int number, siginfo_t *info, void *context)
 	raise(number);
 }
 
-/* Lokt's threads and guard's processes block all signals. The kernel would then run no handler for a fault. */
+/* In Lokt's programs, leaves the fault signals out of the set. Lokt's threads and guard's processes block all signals, and the
+ * kernel runs no handler for a fault whose signal is blocked. */
 int sigfillset(sigset_t *set)
 {
 	const int saved = errno;
@@ -157,7 +158,7 @@ void __vsyslog_chk(int priority, int flag, const char *format, va_list args)
 	vsyslog(priority, format, args);
 }
 
-/* A signal that the caller ignores stays ignored, since guard's job inherits that. */
+/* A signal that was ignored at startup stays ignored, since guard's job must inherit that disposition. */
 static void handler_install(int number)
 {
 	const struct sigaction action = {
@@ -180,7 +181,8 @@ static void handlers_install(void)
 	handler_install(SIGABRT);
 }
 
-/* Clang links its sanitizers into the program, where their own hook hides the one above. */
+/* Clang links its sanitizers into the program, whose __sanitizer_on_print() then overrides this library's. In that case, makes
+ * the sanitizer write report.PID itself. */
 static void reports_redirect(const Dl_info *own)
 {
 	char path[PATH_MAX];
@@ -192,7 +194,8 @@ static void reports_redirect(const Dl_info *own)
 		__sanitizer_set_report_path(path);
 }
 
-/* The helpers of the tests are named lokt-NAME too, and tests crash them on purpose. */
+/* Returns the name for reports if `name` is one of Lokt's programs, or else NULL. Matching the prefix "lokt" would also catch
+ * the test helpers, which tests crash on purpose. */
 static const char *program_find(const char *name)
 {
 	static const char *const names[] = {"lokt", "lokt-playground", "witness"};

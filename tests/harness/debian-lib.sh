@@ -4,7 +4,7 @@
 # It shares only the kernel and the network with this machine.
 
 DEBIAN=$T/debian
-unset LD_PRELOAD # its path does not exist in there
+unset LD_PRELOAD # the path of lokt-crashlog.so does not exist inside $DEBIAN
 
 # debian_make SUITE [PACKAGE,…]: makes it in $DEBIAN, or skips the test. It restarts the test in a mount namespace, so call it first.
 debian_make() {

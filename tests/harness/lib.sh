@@ -74,7 +74,7 @@ lib_stopped() {
 lib_clean() {
 	local mount pid tries rc=0
 	kill -KILL -- "-$lib_inner" 2>/dev/null
-	# A server reports its leaks as it exits, so this also waits for those that the script has started itself.
+	# Also wait for servers that the test started without lokt_start, since a server reports its leaks only as it exits.
 	grep -lsx loktfs /proc/[0-9]*/comm | cut -d / -f 3 >>"$T/daemons"
 	for pid in $(lib_daemons); do # a stopped one would hold up what follows
 		! lib_stopped "$pid" || kill -CONT "$pid" 2>/dev/null
@@ -189,13 +189,13 @@ unset LOKT_TEST_DIR
 
 # ---- saying what should be ----
 
-# fail TEXT…: the test has failed. It names the script's line and each call from there, and works in subshells too.
+# fail TEXT…: fails the test, even from a subshell. The message begins with the file and line of each caller outside lib.sh.
 fail() {
 	local i where=''
 	for ((i = ${#BASH_SOURCE[@]} - 1; i > 0; i--)); do
 		[[ ${BASH_SOURCE[i]} = */harness/lib.sh ]] || where+="${BASH_SOURCE[i]##*/}:${BASH_LINENO[i - 1]}: "
 	done
-	echo "${where}FAIL: $*" >>"$T/failed" # the caller may capture or discard the output
+	echo "${where}FAIL: $*" >>"$T/failed" # lib_outer prints it, since the caller may capture or discard standard output
 	exit 1
 }
 
@@ -374,7 +374,7 @@ mounted() {
 	[[ $(</proc/self/mountinfo) = *" $M "* ]]
 }
 
-# is_uutils PROGRAM: it is that of uutils, not GNU's. Before 0.1 it prints only its name and version.
+# is_uutils PROGRAM: PROGRAM is from uutils, not from GNU. Before 0.1, its --version lacks the word "uutils".
 is_uutils() {
 	[[ $("$1" --version) = *@(uutils|\ 0.0.)* ]]
 }

@@ -3,7 +3,7 @@
 
 A word is the name of a test or a suite, or the path of a test's script or C file, or the end of that path. It may also
 be a folder, or a pattern such as '*freeze*'. It prints one name on each line.
-Exit: 0 each word means a test · 64 one does not or two tests share a name, and nothing is printed but the error.
+Exits with 64, and prints only the error, if a word matches no test or if two tests share a name.
 """
 import collections
 import difflib

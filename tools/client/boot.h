@@ -29,7 +29,8 @@ bool boot_is_forgotten(char advice[REMOUNT_TEXT], const char *point, const cJSON
  * has watched jobs, and hints_are_wanted() is true. */
 void boot_hint(const char *point, const cJSON *status);
 
-/* Does the same, and also warns of a mount that was started by hand, if nothing is known to start it at boot. */
+/* Prints a warning if nothing is known to start the mount at `point` at boot. Unlike boot_hint(), it also covers a mount that
+ * `lokt mount` does not manage. */
 void boot_warn(const char *point, const cJSON *status);
 
 /* Writes advice for a machine without systemd: the crontab line that starts the mount at `point` after a reboot. */

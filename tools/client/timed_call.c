@@ -57,7 +57,7 @@ static int outcome_wait(pid_t pid, int ms)
 	return ETIMEDOUT;
 }
 
-/* This asks no daemon. */
+/* Uses only cached attributes, so a mount that hangs cannot block the call. */
 static bool is_folder(int fd)
 {
 	struct statx st;

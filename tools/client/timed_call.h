@@ -13,8 +13,9 @@
  * the errno of `act` if `act` returns NULL, or with ETIMEDOUT after TIMED_CALL_MS. */
 char *timed_call(char *(*act)(const void *data), const void *data);
 
-/* As timed_call(), but gives up after `ms`, and the child keeps the descriptor `kept`, unless that is -1. An `act` that prints
- * messages needs STDERR_FILENO. If `kept` holds a lock, `act` must close it after its first request. */
+/* As timed_call(), but gives up after `ms`, and the child keeps the descriptor `kept`, unless that is -1. Pass STDERR_FILENO if
+ * `act` prints messages. If `kept` holds a lock, `act` must use it first and then close it. A child that got stuck in a later
+ * request to the mount would otherwise keep the lock. */
 char *timed_call_with(int ms, int kept, char *(*act)(const void *data), const void *data);
 
 /* As timed_call_with(), for the time after a grant in which nothing renews the hold yet. Gives up after 2 seconds, or after a

@@ -119,8 +119,8 @@ static bool is_about(const cJSON *event, const struct target *target)
 		(*target->link && event_concerns(event, target->link));
 }
 
-/* Returns true if the text alone shows that a line was not asked for, which saves parsing it. A line that looks damaged is
- * parsed, so that it gets its warning. */
+/* Returns true if the raw text shows that --since or NAME filters this line out, which saves parsing it. Returns false for a
+ * line that looks damaged, so that line_print() warns about it. */
 static bool is_unasked(const struct audit *audit, const char *line, size_t len)
 {
 	static const char key[] = ",\"ts\":\"";
@@ -131,7 +131,7 @@ static bool is_unasked(const struct audit *audit, const char *line, size_t len)
 		return false;
 	if (strcmp(second + strlen(key), audit->since) < 0)
 		return true;
-	/* The log may spell a path in another way, and a frozen prefix concerns other names. */
+	/* A text search is not enough if the log may spell the path differently, or if a '*' in the line may cover the name. */
 	if (!audit->name || *audit->target.path || strchr(line, '*'))
 		return false;
 	return !strstr(line, audit->target.name);

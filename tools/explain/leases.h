@@ -33,8 +33,8 @@ bool lease_respell(
 bool lease_find(struct lease *lease, const struct mount *mount, const char *names,
 	const char *label, int *err);
 
-/* Finds the lease in the same way, and renews it as lease_renew() does. It leaves no file open, and sets lease::line if `*err`
- * is 0. That line is empty if the lease has ended again at once. */
+/* Finds the lease and returns as lease_find() does, but also renews the lease and leaves no file open. Sets lease::line if
+ * `*err` is 0. That line is empty if it could not be read, as when the lease ended right after the renewal. */
 bool lease_find_renew(struct lease *lease, const struct mount *mount, const char *names,
 	const char *label, int64_t ttl_ms, int *err);
 

@@ -1,5 +1,5 @@
-/* See lease_ioctl.h. The engine decides a renewal or a release, as it does for touch(1) and rm(1). So the answer is also
- * right on a host that lags, and for a request that the previous server has logged. */
+/* See lease_ioctl.h. Renewals and releases go to the engine, like those of touch(1) and rm(1). So the answer is right even if
+ * this host lags behind its cluster, or if the previous server had already logged the request. */
 #include "lease_ioctl.h"
 
 #include <errno.h>
@@ -42,7 +42,7 @@ static void own_lease_change(struct daemon *daemon, fuse_req_t req, const struct
 	if (call->verb == LEASE_RENEW) {
 		event.kind = EVENT_LEASE_RENEW;
 		event.ttl_ms = spec->ttl_ms;
-		asked.deed = DEED_OPEN; /* the lease's file would refuse at its open */
+		asked.deed = DEED_OPEN; /* record a refusal as a failed open of the lease's file */
 	} else {
 		event.kind = EVENT_LEASE_REMOVE;
 		event.outcome = spec->outcome;

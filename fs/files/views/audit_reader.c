@@ -82,7 +82,8 @@ static void missed_reply(struct audit *audit, fuse_req_t req, size_t size)
 	struct carry_file *file = audit->handle.file;
 	size_t left = audit->missed.len - audit->missed_at;
 	const char *rest = audit->missed.data + audit->missed_at;
-	/* A shell would seek back into a notice that follows the end of a cut line. So a large read gets that newline alone. */
+	/* After a truncated line, the "missed" notice begins with a newline. Send that newline alone. Otherwise a shell would
+	 * stop at it and seek back into the notice, which cannot be reread from the middle. */
 	const size_t part = *rest == '\n' && size >= left ? 1 : MIN(size, left);
 
 	read_note(file, file->expected + part);
@@ -107,7 +108,8 @@ static uint64_t newlines(const char *data, size_t len)
 	return count;
 }
 
-/* Returns true if a read repeats the end of the last one, as a shell does after each line. A notice cannot be read in that way. */
+/* Returns true if `offset` lies inside the previous read, as when a shell reads a block and seeks back to the end of a line.
+ * Returns false if that read delivered a "missed" notice, whose bytes are not in the log. */
 static bool is_inside(const struct carry_file *file, uint64_t offset)
 {
 	return offset > file->from && offset < file->expected && !(file->follow && file->bridged);
@@ -119,8 +121,8 @@ static bool is_near(const struct carry_file *file, uint64_t offset)
 	return offset == file->expected || offset == file->from || is_inside(file, offset);
 }
 
-/* Moves a reader of `audit` back into its last read, whose lines have been deleted since. It must keep its line's number, or it
- * would get no notice. If the ends of those lines are not known, it assumes that the reader has taken one line. */
+/* Moves a reader of `audit` back into its previous read, whose lines have since been deleted. Recomputes `next_seq`, without
+ * which the reader would get no "missed" notice. If `line_ends` is empty, assumes that the reader has consumed one line. */
 static void put_inside(struct audit *audit, uint64_t offset)
 {
 	struct carry_file *file = audit->handle.file;

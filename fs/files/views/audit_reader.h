@@ -41,8 +41,8 @@ struct audit {
 	size_t missed_at;
 	/* The `seq` of the first log line after the lines that the reader has missed. */
 	uint64_t missed_seq;
-	/* Where the first lines of the last reply to a reader of `audit` end, counted from that reply's start. A shell reads a
-	 * block, and then seeks back to such a place. A new server knows none. */
+	/* For a reader of `audit`: the offset after each newline in the last reply, as many as fit. A shell reads a block, and
+	 * then seeks back to one of these offsets. They are lost when the server restarts. */
 	uint32_t line_ends[64];
 	unsigned line_count;
 	/* The range of the log that stays readable for this reader even if it is deleted. It reaches from the reader's

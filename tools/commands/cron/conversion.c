@@ -19,9 +19,9 @@
 /* The result for one line. */
 struct line_result {
 	struct cron_line *line;
-	const char *objection;          /* why the line stays, or NULL */
+	const char *objection;          /* why the line is left unchanged, or NULL */
 	struct guarded_command guarded; /* its `name` is set if the line is converted */
-	bool renamed;                   /* another line had the name of its command */
+	bool renamed; /* the job's first choice of name was taken by another line */
 };
 
 struct conversion {
@@ -31,10 +31,11 @@ struct conversion {
 	size_t chosen_count;
 	const char *lokt;
 	struct hsearch_data names; /* the names that the crontab has so far */
-	unsigned attempt; /* the next for job_name_make(), while the command stays the same */
+	unsigned
+		attempt; /* the next attempt for job_name_make(); restarts at 0 for each new command */
 };
 
-/* Returns false if the crontab has this name already. */
+/* Reserves a lock name. Returns false if the crontab already uses it. */
 static bool name_claim(struct conversion *conversion, const char *name)
 {
 	ENTRY *entry;
@@ -44,7 +45,8 @@ static bool name_claim(struct conversion *conversion, const char *name)
 	return entry->key == name;
 }
 
-/* A line that is commented out keeps its name too, since its user may enable it again. */
+/* Reserves the lock name of a line that was converted earlier. A commented-out line counts too, since the user may enable it
+ * again. */
 static void name_note(struct conversion *conversion, const struct cron_line *line)
 {
 	const char *text = line->kind == CRON_JOB ? line->command : line->head;
@@ -101,7 +103,8 @@ static struct cron_gaps job_gaps(struct line_result *const *job, size_t count)
 	return gaps;
 }
 
-/* Decides about all lines of one job together. Returns false, after a message, if it has no mount. */
+/* Plans the conversion of one job's lines. An objection to any line leaves them all unchanged. Returns false, after a message,
+ * if the job would not find its mount. */
 static bool job_plan(struct conversion *conversion, struct line_result *const *job, size_t count)
 {
 	const struct cron_gaps gaps = job_gaps(job, count);
@@ -128,7 +131,7 @@ static bool job_plan(struct conversion *conversion, struct line_result *const *j
 	return true;
 }
 
-/* Returns false after a message. */
+/* Groups the chosen lines into jobs, and plans each job. Returns false, after a message, if a mount is not found. */
 static bool jobs_plan(struct conversion *conversion)
 {
 	struct line_result *const *chosen = conversion->chosen;

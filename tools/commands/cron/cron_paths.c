@@ -36,7 +36,7 @@ const char *cron_lokt_path(void)
 	return NULL;
 }
 
-/* Cron starts a job in its HOME. */
+/* A relative LOKT_MOUNT is resolved against HOME, where cron starts the job. */
 const char *cron_mount_named(const struct cron_variables *variables)
 {
 	if (*variables->mount == '\0' || *variables->mount == '/')
@@ -51,7 +51,7 @@ const struct mount *cron_mount_find(const struct cron_variables *variables)
 	for (const struct cron_mount *at = found; at; at = at->next)
 		if (strcmp(at->named, new.named) == 0)
 			return &at->mount;
-	/* Even an empty path takes the place of the caller's LOKT_MOUNT. */
+	/* Passing "" instead of NULL makes mount_find() ignore this process's LOKT_MOUNT, which a cron job would not have. */
 	if (mount_find(&new.mount, new.named) != 0 || !mount_accept(&new.mount)) {
 		say("nothing is converted: the jobs would not find their mount; start it, or name "
 		    "it above them in the crontab, as in LOKT_MOUNT=/mnt/lokt, without ~ or $HOME");

@@ -185,7 +185,7 @@ struct cron_gaps cron_gaps_measure(const struct cron_schedule *schedules, size_t
 {
 	struct calendar_walk walk = {
 		.schedules = schedules, .count = count, .previous = -1, .gaps.shortest = INT_MAX};
-	int months = 1; /* enough while each week is the same */
+	int months = 1; /* one month is enough if all schedules repeat weekly */
 
 	for (size_t i = 0; i < count; i++)
 		if (schedules[i].days != ALL_DAYS || schedules[i].months != ALL_MONTHS)

@@ -12,7 +12,7 @@
 struct cron_variables {
 	const char *shell, *path, *home; /* with cron's defaults */
 	const char *mount;               /* LOKT_MOUNT, or "" */
-	uint64_t digest; /* of all names and values, in whichever order they were set */
+	uint64_t digest; /* a hash of all current names and values, independent of their order */
 };
 
 enum cron_line_kind {

@@ -12,7 +12,7 @@
 /* Matches one of the words, which are separated by '|'. */
 #define ANY_WORD(words) BEFORE_WORD "(" words ")" AFTER_WORD
 
-/* Returns true if `text` has a match. `expression` must be a string literal, since it is compiled only once. */
+/* Returns true if `text` has a match. `expression` must be a string literal, since its compiled form is cached by address. */
 bool expression_matches(const char *expression, const char *text);
 
 /* Does the same, and fills in `count` groups. The first is the whole match. */

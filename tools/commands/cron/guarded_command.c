@@ -7,13 +7,13 @@
 #include "crontab.h"
 #include "expression.h"
 
-/* A quote inside quotes. The usual form has a backslash, which crons treat differently. */
+/* A single quote inside a single-quoted string. The usual '\'' has a backslash, on which cron implementations disagree. */
 #define QUOTE "'\"'\"'"
 #define QUOTED "'(([^']|" QUOTE ")*)'"
 
 #define LOG_FILE "\\s*[[:alnum:]_/.~$+-]+"
 #define LOG "[ \t]+(>>" LOG_FILE "\\s+2>&1|2>>" LOG_FILE ")"
-#define NOT_PLAIN "|;&()<>`\\" /* one plain command has none of these */
+#define NOT_PLAIN "|;&()<>`\\" /* a command counts as simple if it has none of these */
 #define PIPEFAIL "-- " PIPEFAIL_SHELL " -o pipefail "
 
 #define OPTIONAL_FLAG "-q|--quiet|--shared"
@@ -27,8 +27,9 @@ static const char *shell_quote(const char *text)
 	return str("'%s'", expression_replace("'", text, QUOTE));
 }
 
-/* Returns the final redirection to a log, or else the command's end. Outside the quotes, the log is guard's standard error
- * too, so `lokt why` can show its last lines. Only one plain command behaves the same after that move. */
+/* Returns where a trailing redirection to a log begins, or else the command's end. The caller moves that redirection outside
+ * the quotes. The log then becomes guard's standard error, so `lokt why` can show its last lines. Only a simple command
+ * qualifies, since in a list or a pipeline the move would also redirect the earlier commands. */
 static const char *log_find(const char *command)
 {
 	regmatch_t log;
@@ -79,7 +80,7 @@ bool guarded_command_parse(struct guarded_command *guarded, const char *text)
 	if (!name || !flags || !inner || !log || !strstr(flags, "--try") ||
 		!strstr(flags, "--close"))
 		return false;
-	if (*log && strpbrk(inner, NOT_PLAIN)) /* the log would get only the last step's output */
+	if (*log && strpbrk(inner, NOT_PLAIN)) /* unwrapped, only the last command would log */
 		return false;
 	guarded->name = name;
 	guarded->command = str("%s%s", expression_replace(QUOTE, inner, "'"), log);

@@ -12,9 +12,9 @@
 #define PIPEFAIL_SHELL "/bin/bash"
 
 struct guarded_command {
-	const char *lokt; /* its absolute path */
+	const char *lokt; /* the absolute path of the lokt program */
 	const char *name;
-	const char *time; /* of the watch */
+	const char *time; /* the value of --overdue-after */
 	bool shared;
 	const char *command; /* as the user wrote it */
 };

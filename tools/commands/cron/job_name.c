@@ -1,5 +1,5 @@
 /* See job_name.h. */
-#define OPENSSL_SUPPRESS_DEPRECATED /* commands/digest.c has only these functions */
+#define OPENSSL_SUPPRESS_DEPRECATED /* commands/digest.c forwards only the deprecated SHA-256 API */
 #include "job_name.h"
 
 #include <assert.h>
@@ -27,7 +27,8 @@
 /* A step that only prepares the job. */
 #define PREPARATION "^\\W*((cd|source|test|sleep|export|if|mkdir|echo|umask|ulimit|set)|[.[])\\s"
 
-/* A word that comes before the program. A variable counts as the program, since its arguments may have a secret. */
+/* Words to skip in the search for the program. A variable such as $CMD is not skipped, since one of its arguments, which may be
+ * a secret, would then become the name. */
 #define INTERPRETER "(ba|da|z)?sh|" LANGUAGE
 #define WRAPPER "env|exec|then|nice|ionice|nohup|sudo|timeout|chronic"
 #define PRELUDE "^(" INTERPRETER "|" WRAPPER "|[0-9]+\\w?|-.*|\\W*)$"
@@ -76,7 +77,7 @@ static void step_consider(struct name_choice *choice, char *step)
 /* Returns the job's program with its subcommand, or "". */
 static const char *program_choose(const char *command)
 {
-	/* A dash takes the place of each such part, so that the next word does not pass for a subcommand. */
+	/* Replace each part that may hold a secret with a dash, so that the next word is not taken for a subcommand. */
 	char *steps = strdupa(expression_replace(
 		ASSIGNMENT "|" REDIRECTION "|" URL "|" CODE "|" USER, command, " - "));
 	struct name_choice choice = {0};
@@ -88,7 +89,7 @@ static const char *program_choose(const char *command)
 	return choice.program ? choice.program : "";
 }
 
-/* Returns the start of the words, joined by dashes. */
+/* Joins the words with dashes, and truncates the result to READABLE_MAX bytes. Returns "job" if nothing is left. */
 static const char *readable_make(const char *words)
 {
 	const char *dashed = expression_replace("\\W+", words, "-");

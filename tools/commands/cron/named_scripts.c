@@ -14,7 +14,7 @@
 
 #define SCRIPT_MAX (64 << 10)
 
-/* The files of /proc have no size, and reading some of them has an effect. */
+/* Skips files of size 0, such as those of /proc, where a read can have side effects. Also skips the files of a Lokt mount. */
 static bool is_safe_to_read(const char *path)
 {
 	struct stat st;
@@ -39,7 +39,7 @@ static bool file_matches(const char *path, const char *expression)
 	return expression_matches(expression, text);
 }
 
-/* Cron starts a job in its HOME. */
+/* Expands a leading ~ or $HOME. A relative path is resolved against `home`, where cron starts the job. */
 static const char *path_resolve(const char *path, const char *home)
 {
 	regmatch_t prefix;

@@ -6,8 +6,9 @@
 
 struct cron_line;
 
-/* Returns true if the first 64 KiB of a regular text file match `expression`, as in expression.h. The command must name that
- * file by an absolute path, or by the crontab's PATH or HOME. No file of a Lokt mount is opened, since that can take a lock. */
+/* Returns true if the line's command names a regular text file whose first 64 KiB match `expression`; see expression.h.
+ * Relative names are looked up in the crontab's PATH and HOME. Files of a Lokt mount are skipped, since an open can take a
+ * lock. */
 bool named_scripts_match(const struct cron_line *line, const char *expression);
 
 #endif

@@ -13,14 +13,15 @@
 #include "guarded_command.h"
 #include "named_scripts.h"
 
-#define GAP_MAX (399 * DAY_MINUTES) /* with its margin, the longest time of a watch */
+#define GAP_MAX (399 * DAY_MINUTES) /* plus a day of margin, this is the limit of --overdue-after */
 #define LOKT ANY_WORD("lokt|loktfs")
 #define ALERT "--trouble\\b|\\bchat-alert\\.sh\\b"
 
 /* Matches the commands test and [. It spares `test -x FILE`, since a missing program is a true failure. */
 #define TEST "(\\[|" BEFORE_WORD "test)\\s+([^[:space:]-]|-[^x]|-x\\s+\\S+\\s+-a\\s)"
 
-/* In lower case it counts only in front of the program, where it is no argument. */
+/* Matches an assignment to a variable whose name suggests a secret. A lower-case name counts only before the program, since a
+ * later key=value is an ordinary argument. */
 #define SECRET                                                                                     \
 	"(PASS|PWD|SECRET|TOKEN|KEY)\\w*=|^(\\w+=\\S*\\s+)*\\w*(pass|pwd|secret|token|key)\\w*="
 
@@ -92,7 +93,7 @@ static bool has_unknown_shell(const struct cron_candidate *candidate)
 	return !shell_matches(candidate, "^(sh|dash|ash|bash|zsh)$");
 }
 
-/* A pipe moves to bash, whose echo and whose expansions differ from those of dash and zsh. */
+/* Once guarded, a command with a pipe runs under bash -o pipefail. Bash's echo and expansions differ from dash's and zsh's. */
 static bool has_unsafe_pipe(const struct cron_candidate *candidate)
 {
 	const char *command = candidate->line->command, *pipe = strchr(command, '|');
@@ -109,7 +110,7 @@ static bool has_foreign_redirection(const struct cron_candidate *candidate)
 	return strstr(candidate->line->command, "&>") && !shell_matches(candidate, "^(bash|zsh)$");
 }
 
-/* A declared pool also refuses a shared hold. */
+/* Returns true if a declaration forbids this user the job's lock, or makes it a pool while the job needs --shared. */
 static bool is_barred(const struct cron_candidate *candidate)
 {
 	const struct guarded_command *guarded = candidate->guarded;
@@ -123,8 +124,9 @@ static bool is_barred(const struct cron_candidate *candidate)
 /* The first row that applies gives the note, so a row may rely on those above it. */
 static const struct objection {
 	bool (*applies)(const struct cron_candidate *candidate);
-	const char *expression; /* in place of `applies`: the command has a match */
-	bool in_scripts;        /* or a script that it names has one */
+	const char *
+		expression; /* if `applies` is NULL, the row applies when the command matches this */
+	bool in_scripts;    /* also search the scripts that the command names */
 	const char *note;
 } objections[] = {
 	{.applies = is_unreadable,

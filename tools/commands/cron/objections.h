@@ -15,11 +15,11 @@ struct cron_candidate {
 	const struct mount *mount;
 };
 
-/* Returns a note that says why the line must stay and what to do, or NULL. Call it with the line alone, and once more with
- * all members. */
+/* Returns a note that says why the line must stay unchanged and what to do, or NULL. Call it first with only `line` set. Call
+ * it again with all members once the job has a name, to check the guarded command's length and the mount's declarations. */
 const char *objection_find(const struct cron_candidate *candidate);
 
-/* Returns true if the command runs lokt or loktfs. */
+/* Returns true if the command contains the word lokt, loktfs, --trouble or chat-alert.sh. */
 bool command_uses_lokt(const char *command);
 
 #endif

@@ -195,7 +195,8 @@ static bool daemon_end(struct launch *launch, const cJSON *status, pid_t server)
 	return false;
 }
 
-/* `left` and `watched` count the locks and watches that remain. Plain `lokt mount` could choose another folder, without them. */
+/* Reports the unmount. `left` and `watched` count the locks and watches that a remount would restore. The advice names the
+ * mount point, since plain `lokt mount` could choose another one, which lacks them. */
 static void end_print(const char *point, int left, int watched)
 {
 	char known[PATH_MAX], word[WORD_QUOTED];

@@ -19,7 +19,7 @@
 struct board *board;
 const char *board_dir;
 
-/* The byte that this process locks before ORDERS_BYTE. Outside a node it is that byte itself. */
+/* The byte that this process locks before ORDERS_BYTE. A process outside any node has no gate, and locks ORDERS_BYTE twice. */
 static int own_gate = ORDERS_BYTE;
 
 char *board_path(char out[PATH_MAX], const char *format, ...)
@@ -116,7 +116,8 @@ static bool board_reset(int fd)
 	return done;
 }
 
-/* Returns NULL, or the reason for a failure. A board in use needs no lock, so that `stop` waits for no other process. */
+/* Maps the board, after resetting it if no supervisor runs. Returns NULL, or the reason for a failure. Only the reset takes
+ * board_lock(), so `stop` never waits for that lock on a running playground. */
 static const char *board_map(int fd)
 {
 	struct stat st;

@@ -123,8 +123,8 @@ static void mount_hang(struct board_node *node)
 	group_signal(node->groups[PART_MOUNT], node->hang_ms ? SIGSTOP : SIGCONT);
 }
 
-/* Pauses or resumes a node. SIGSTOP acts late, and a process that then stopped with the lock on orders would block its own
- * resumption. So the supervisor holds the node's gate for the whole pause. */
+/* Pauses or resumes a node. SIGSTOP is asynchronous, so a process could still take board_lock() and stop while holding it. The
+ * order to resume needs that lock too. To prevent this deadlock, the supervisor holds the node's gate for the whole pause. */
 static void parts_pause(int id, bool pause)
 {
 	static int gates[NODES];

@@ -7,7 +7,7 @@
 /* Flags for `also`: accept a path such as run/x, the name @all, or a group such as a+b, as well as a plain name. */
 enum { OR_FILE = 1, OR_ALL = 2, OR_GROUP = 4 };
 
-/* Returns true if `text` is such a name. It may be NULL. This function never replies. */
+/* Returns true if `text` is a plain lock name or a form that `also` allows. `text` may be NULL. Sends no reply. */
 bool is_lock_name(const char *text, int also);
 
 /* Returns a member of the body, or NULL. */

@@ -171,7 +171,7 @@ static int start(struct job *job, const struct web_options *options, const char 
 	return 0;
 }
 
-/* Waits for the job's end. The caller has the mutex, which is free meanwhile. */
+/* Waits for the job to end. The caller holds the mutex, which this function releases during the wait. */
 static void end_await(struct job *job)
 {
 	job->awaited = true;

@@ -6,8 +6,8 @@
 #include "http.h"
 
 /* Formats `argv`, which ends with NULL, as a shell command, and returns {"command": ...} for the caller to delete. If
- * argv[0] is job_lokt, the command also sets LOKT_MOUNT and LOKT_OWNER. `files` is the line that does the same with files
- * alone, in the mount's folder. It becomes the member "files", unless it is empty. */
+ * argv[0] is job_lokt, the command also sets LOKT_MOUNT and LOKT_OWNER. `files` is an equivalent shell line that uses only
+ * file operations, relative to the mount. It becomes the member "files", unless it is empty. */
 cJSON *job_describe(const struct web_options *options, const char *const argv[], const char *files);
 
 /* The command that runs this playground's `lokt`: "lokt" if PATH finds that program, or else its absolute path.

@@ -4,7 +4,7 @@
 
 #include "http.h"
 
-/* Returns status.json, or NULL after replying. */
+/* Returns the parsed status.json for the caller to delete, or NULL after replying with an error. */
 cJSON *action_status(struct http_request *request, const char *what);
 
 /* Returns true if the mount is in its cluster. A stalled mount is, because its holds and requests outlast an election. */

@@ -78,7 +78,8 @@ static void why(struct http_request *request)
 #define DESCRIBE(request, files, ...)                                                              \
 	job_describe(http_options(request), (const char *[]){__VA_ARGS__, NULL}, files)
 
-/* Writes the text for a file in freezes/. After the notation PT, a reason such as "5 minutes" cannot join the duration. */
+/* Writes the text for a file in freezes/. If the reason has a digit, the duration is in ISO 8601 form, such as PT30S. Otherwise
+ * the daemon could parse a reason such as "5 minutes" as part of the duration. */
 static void freeze_text(char text[LINE_SIZE], double seconds, const char *reason)
 {
 	char word[WORD_SIZE];

@@ -17,13 +17,12 @@ void shell_word_write(FILE *line, const char *before, const char *word)
 	fputs(mark, line);
 }
 
-const char *shell_word_append(char line[LINE_SIZE], const char *before, const char *word)
+void shell_word_append(char line[LINE_SIZE], const char *before, const char *word)
 {
 	FILE *stream = memory_require(fmemopen(line, LINE_SIZE, "a"));
 
 	shell_word_write(stream, before, word);
 	fclose(stream);
-	return line;
 }
 
 const char *duration_word(double seconds, char out[WORD_SIZE])

@@ -12,8 +12,8 @@ enum {
 /* Writes `before`, and then the word with the quotes that it needs. */
 void shell_word_write(FILE *line, const char *before, const char *word);
 
-/* Appends the same to the text in `line`, and returns `line`. */
-const char *shell_word_append(char line[LINE_SIZE], const char *before, const char *word);
+/* Like shell_word_write(), but appends to the string in `line`. */
+void shell_word_append(char line[LINE_SIZE], const char *before, const char *word);
 
 /* Writes a duration for Lokt, and returns `out`. */
 const char *duration_word(double seconds, char out[WORD_SIZE]);

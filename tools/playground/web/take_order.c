@@ -13,7 +13,7 @@
 
 enum { SLOTS_MAX = 64, EXIT_MAX = 255, ARGUMENTS_MAX = 32 };
 
-/* The body of a take, as words for a command. Absent members are empty. */
+/* The JSON body of a request to take a lock, formatted as command arguments. Absent members are empty. */
 struct take_order {
 	const char *name, *then;
 	char seconds[WORD_SIZE], slots[WORD_SIZE], exit[WORD_SIZE];
@@ -39,7 +39,7 @@ static bool whole_read(const cJSON *given, int min, int max, char word[WORD_SIZE
 		given->valueint <= max;
 }
 
-/* Only guard renews a hold, and reports how a job has ended. */
+/* Returns true if the order needs `lokt guard`, which alone renews a hold and reports how a job has ended. */
 static bool needs_guard(const struct take_order *order)
 {
 	return *order->ttl || *order->every || *order->overdue || *order->exit;
@@ -110,7 +110,8 @@ static void command_write(
 	*end = NULL;
 }
 
-/* Writes the same with files alone, in the forms of the mount's README, or nothing if no short line does the same. */
+/* Writes a shell line that carries out the order with file operations alone, as the mount's README shows them. Writes nothing
+ * if there is no short equivalent. */
 static void files_write(char line[LINE_SIZE], const struct take_order *order)
 {
 	char spec[LINE_SIZE] = "";

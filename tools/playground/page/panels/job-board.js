@@ -28,7 +28,7 @@ async function start(node, members, harmless) {
 	await refresh();
 }
 
-/** Only this step has a cooldown, which would refuse the other steps. */
+/** Starts the job on each healthy node. Only this step passes --every, so that the cooldown does not refuse the other steps. */
 async function startEverywhere() {
 	const nodes = healthyNodes();
 	if (!nodes.length) throw new Error('cannot start the job: no node is healthy; bring the nodes back first');

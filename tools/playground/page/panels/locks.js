@@ -16,7 +16,7 @@ import { log, partsOf } from './shell.js';
 
 const SHOWN_LOCKS = 30;
 const SHOWN_PROCESSES = 3;
-/** Where lokt why tells how to get a failed run's output. The playground keeps none. */
+/** Matches the advice of `lokt why` on finding a failed run's output. It is removed, since the playground keeps no output. */
 const ADVICE_ON_OUTPUT = /^ {2}output .*\n( {10}.*\n)*/gm;
 /** The explanation of each kind of hold, and its members of the request. @type {Record<string, [string, (name: string) => object]>} */
 const KINDS = {
@@ -55,10 +55,10 @@ async function why(name) {
 	log(panel, job, cluster?.node_id, { 0: 'answered', 2: 'answered' });
 }
 
-/** The node whose mount the line with cd names. @type {number|undefined} */
+/** The node whose mount the terminal's `cd` line shows. @type {number|undefined} */
 let entered;
 
-/** Updates the line with cd when the page moves to another node. The path comes from the `command` of a why, which changes nothing. */
+/** Updates the `cd` line when the page moves to another node. It sends a read-only `why` request to learn the mount's path. */
 async function showMount() {
 	const node = cluster?.node_id;
 	if (node === entered) return;

@@ -1,5 +1,6 @@
 // Draws the terminal of a panel. It shows the shell line for each of the user's actions, newest first, with the output of the
-// command that the node ran. If the panel has a switch, a line has both its forms, and style.css hides one.
+// command that the node ran. If the panel has the switch "Show lokt commands", each entry has both the lokt command and the
+// equivalent file operations, and style.css hides one of them.
 import { request } from '../lib/api.js';
 import { find, make, show } from '../lib/dom.js';
 import { inView } from '../lib/screen.js';
@@ -12,7 +13,7 @@ import { inView } from '../lib/screen.js';
 const KEPT = 8;
 const FOLLOW_MS = 1000;
 
-/** Splits a command into its mount, as a word for the shell, its owner and the rest. @param {string} command */
+/** Splits a command into LOKT_MOUNT (still shell-quoted), LOKT_OWNER and the rest. @param {string} command */
 export function partsOf(command) {
 	const [, mount, owner, rest] = /** @type {string[]} */ (command.match(/^(?:LOKT_MOUNT=(.*?) LOKT_OWNER=(\S+) )?(.*)$/s));
 	return { mount, owner, rest };
