@@ -27,7 +27,7 @@ becomes() {
 stays() {
 	convert "${@:2}"
 	same "a line that must stay" "${*: -1}" "$new"
-	check "the note for $new: $(<said)" grep -q "line $(($# + 2)) stays: .*$1" said
+	check "the note for $new: $(<said)" grep -q "line $(($# + 2)) is unchanged: .*$1" said
 }
 
 names() {
@@ -119,7 +119,7 @@ undo() {
 same "harmless edits" "@daily job" "$(undo "-q --try --close --overdue-after 2d --shared -c 'job' -q")"
 for edit in "--every 1h -c 'job'" "-c 'job' --every 1h" "-c 'a; b' && ping" "-c 'a; b' >>log 2>&1"; do
 	same "$edit" "@daily /bin/lokt guard mine --try --close $edit" "$(undo "--try --close $edit")"
-	told "line 1 stays"
+	told "line 1 is unchanged"
 done
 
 # ---- errors ----

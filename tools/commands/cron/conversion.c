@@ -31,8 +31,7 @@ struct conversion {
 	size_t chosen_count;
 	const char *lokt;
 	struct hsearch_data names; /* the names that the crontab has so far */
-	unsigned
-		attempt; /* the next attempt for job_name_make(); restarts at 0 for each new command */
+	unsigned attempt;          /* for job_name_make(); restarts at 0 for each new command */
 };
 
 /* Reserves a lock name. Returns false if the crontab already uses it. */
@@ -155,10 +154,10 @@ static bool jobs_plan(struct conversion *conversion)
 static void result_say(const struct line_result *result, size_t number)
 {
 	if (result->objection)
-		say("line %zu stays: %s", number, result->objection);
+		say("line %zu is unchanged: %s", number, result->objection);
 	if (result->guarded.shared)
 		say("line %zu may still overlap itself: it has --shared, since two starts are at "
-		    "most a minute apart; remove that flag if a start may be skipped",
+		    "most a minute apart; to skip a start while the job runs, remove that flag",
 			number);
 	if (result->renamed)
 		say("line %zu may overlap another line with the same command, which has its own "
@@ -167,7 +166,7 @@ static void result_say(const struct line_result *result, size_t number)
 			number);
 	if (result->guarded.name && expression_matches("(^|[^\\]);", result->guarded.command))
 		say("line %zu has a ';', so only its last command's exit code counts; write && "
-		    "where a failed step should end the job",
+		    "where a failed step should end the job, unless the ';' is quoted",
 			number);
 }
 
@@ -183,13 +182,11 @@ static void results_say(const struct conversion *conversion)
 		left += result->objection != NULL;
 	}
 	cron_mounts_warn(conversion->crontab);
-	say("converted %d line%s, and left %d%s", converted, str_plural(converted), left,
+	say("converted %d line%s, and left %d unchanged%s", converted, str_plural(converted), left,
 		str_if(converted > 0,
-			". Once you install this crontab, a start is skipped while the previous "
-			"one works, "
-			"and any exit code but 0 is trouble. No converted job runs without the "
-			"mount. "
-			"A job joins the board of lokt jobs at its first start"));
+			". Once you install this crontab, a start is skipped while the job still "
+			"runs, and any exit code but 0 counts as a failure. No converted job runs "
+			"without the mount. A job appears in lokt jobs at its first start"));
 }
 
 static int conversion_run(struct conversion *conversion)

@@ -80,7 +80,8 @@ int cron_main(int argc, char **argv)
 {
 	bool undo = false;
 	const struct flag flags[] = {
-		{FLAG("undo", FLAG_ON, &undo, NULL, "restore the lines that it has converted")},
+		{FLAG("undo", FLAG_ON, &undo, NULL,
+			"restore the original commands of converted lines")},
 	};
 	struct args args = {.command = "cron",
 		.synopsis = "[--undo] [FILE]",
@@ -88,7 +89,7 @@ int cron_main(int argc, char **argv)
 		.about = "Prints a user's crontab with its jobs guarded and watched. It reads FILE "
 			 "or\n"
 			 "standard input, installs nothing and runs no job. A line that guarding\n"
-			 "could harm stays, with a note.\n",
+			 "could harm is left unchanged, with a note.\n",
 		.notes = "To install the result, and keep the old crontab:\n"
 			 "    (umask 077; crontab -l >crontab.old &&\n"
 			 "        lokt cron crontab.old >crontab.new && crontab crontab.new)\n",

@@ -25,8 +25,8 @@ static const char *line_undo(struct cron_line *line)
 			guarded.name, str_if(*mount, " --mount %s", word_quote(word, mount)));
 	}
 	if (command_uses_lokt(line->kind == CRON_UNREADABLE ? line->head : line->command))
-		return "stays: it uses Lokt in a form that lokt cron does not write; edit it by "
-		       "hand";
+		return "is unchanged: it uses Lokt in a form that lokt cron does not write; edit "
+		       "it by hand";
 	return NULL;
 }
 

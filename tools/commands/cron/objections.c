@@ -124,18 +124,16 @@ static bool is_barred(const struct cron_candidate *candidate)
 /* The first row that applies gives the note, so a row may rely on those above it. */
 static const struct objection {
 	bool (*applies)(const struct cron_candidate *candidate);
-	const char *
-		expression; /* if `applies` is NULL, the row applies when the command matches this */
-	bool in_scripts;    /* also search the scripts that the command names */
+	const char *expression; /* matched against the command, if `applies` is NULL */
+	bool in_scripts;        /* also search the scripts that the command names */
 	const char *note;
 } objections[] = {
 	{.applies = is_unreadable,
 		.note = "it is not a job, a variable or a comment; correct it, and save the file "
-			"without "
-			"a byte order mark"},
+			"without a byte order mark"},
 	{.applies = is_converted,
-		.note = "it is guarded already; if you edit it, &&, ;, | and >FILE belong inside "
-			"the quotes"},
+		.note = "it is guarded already; if you edit it, keep the shell's operators (&& ; | "
+			">FILE) inside the quotes"},
 	{.applies = is_too_long, .note = "it would be too long for Debian's cron; " INTO_SCRIPT},
 	{.expression = LOKT ".*\\b(guard|run)\\s",
 		.note = "it uses guard already; check that any &&, ;, | and >FILE are inside the "
@@ -146,13 +144,14 @@ static const struct objection {
 			"unguarded"},
 	{.expression = LOKT, .note = "it seems to use Lokt already; if it does not, " BY_HAND},
 	{.applies = starts_at_boot,
-		.note = "no watch fits a job that starts only at boot; if it needs a "
+		.note = "it starts only at boot, so it cannot become overdue; if it needs a "
 			"lock, " BY_HAND},
 	{.applies = has_unknown_schedule,
 		.note = "its schedule cannot be read; use numbers, names such as mon, lists, "
 			"*/N, and ranges that ascend, as 5-7 for fri-sun"},
 	{.applies = starts_too_rarely,
-		.note = "it never starts, or too rarely for a watch; check its day and month"},
+		.note = "it never starts, or too rarely (over 399 days apart); check its day and "
+			"month"},
 	{.applies = names_account,
 		.note = "its first word is a user's name, as in /etc/crontab; if it is a program, "
 			"write its full path, or else " BY_HAND},
@@ -176,7 +175,9 @@ static const struct objection {
 		.note = "it or its script searches the processes, and could take guard for a "
 			"running copy; if that search only prevents overlaps, remove it and "
 			"convert again"},
-	{.applies = has_unsafe_pipe, .note = "its | or || could hide a failure; " BY_HAND},
+	{.applies = has_unsafe_pipe,
+		.note = "its | or || could hide a failure, or act differently under bash -o "
+			"pipefail; " BY_HAND},
 	{.expression = "(^|[^&<>])&([^&>]|$)",
 		.note = "its & could leave work in the background, and hide a failure; remove the "
 			"&, or if it is quoted, " INTO_SCRIPT},
@@ -188,10 +189,10 @@ static const struct objection {
 			">>FILE 2>&1 to append, and convert again"},
 	{.expression = ANY_WORD("[efz]?grep|pidof") "|" TEST,
 		.note = "it has a word such as grep or test, and finding nothing would count as a "
-			"failure; guard only the job after it, as in lokt-jobs(7)"},
+			"failure; put guard after that check, as in lokt-jobs(7)"},
 	{.expression = ANY_WORD("flock|run-one|solo"),
-		.note = "a start that its own lock skips would count as a failure; if no other job "
-			"shares that lock, remove it and convert again"},
+		.note = "it has its own lock, such as flock, whose skips would count as "
+			"failures; if no other job shares that lock, remove it and convert again"},
 	{.expression = ANY_WORD("reboot|shutdown|poweroff|halt"),
 		.note = "stopping the machine would count as a failure; leave it unguarded"},
 	{.expression = SECRET,
