@@ -236,7 +236,7 @@ bool job_has_lock(const struct job *unused, const char *spec)
 }
 
 /* Before the warden begins, guard spares its renewer. */
-void job_spare(struct job *own, const char *spec)
+void job_spare(struct job *own, const char *spec, const char *memfd)
 {
 	const bool spares = has_child() && !(spec && has_descriptor(CHILD));
 

@@ -207,6 +207,14 @@ static bool is_lock(const char *link, const void *spec)
 	return strcmp(link, spec) == 0 || (link_is(link, spec) && strstr(link, "/locks/"));
 }
 
+static bool is_memfd(const char *link, const void *name)
+{
+	char file[NAME_MAX];
+
+	snprintf(file, sizeof(file), "memfd:%s", (const char *)name);
+	return link_is(link, file);
+}
+
 static bool job_has(const struct job *job, bool (*is)(const char *, const void *), const char *name)
 {
 	const struct family pids = job_list(job);
@@ -220,10 +228,7 @@ static bool job_has(const struct job *job, bool (*is)(const char *, const void *
 
 bool job_has_memfd(const struct job *job, const char *name)
 {
-	char file[NAME_MAX];
-
-	snprintf(file, sizeof(file), "memfd:%s", name);
-	return job_has(job, link_is, file);
+	return job_has(job, is_memfd, name);
 }
 
 bool job_has_lock(const struct job *job, const char *spec)
@@ -231,8 +236,8 @@ bool job_has_lock(const struct job *job, const char *spec)
 	return job_has(job, is_lock, spec);
 }
 
-/* A process that does not show its descriptors may have any. */
-static bool family_may_have(pid_t eldest, const char *spec)
+/* A process that does not show its descriptors may have the lock. */
+static bool family_may_have(pid_t eldest, const char *spec, const char *memfd)
 {
 	struct family family = {0};
 	bool found = false;
@@ -240,17 +245,18 @@ static bool family_may_have(pid_t eldest, const char *spec)
 	family_add(&family, eldest);
 	family_complete(&family);
 	for (size_t i = 0; i < family.count && !found; i++)
-		found = process_has_link(family.all[i], is_lock, spec) != 0;
+		found = (spec && process_has_link(family.all[i], is_lock, spec) != 0) ||
+			(memfd && process_has_link(family.all[i], is_memfd, memfd) > 0);
 	free(family.all);
 	return found;
 }
 
-void job_spare(struct job *job, const char *spec)
+void job_spare(struct job *job, const char *spec, const char *memfd)
 {
 	const struct family roots = job_roots(job);
 
 	for (size_t i = 0; i < roots.count; i++)
-		if (!spec || !family_may_have(roots.all[i], spec))
+		if (!(spec || memfd) || !family_may_have(roots.all[i], spec, memfd))
 			family_add(&job->spared, roots.all[i]);
 	free(roots.all);
 }

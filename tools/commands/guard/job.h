@@ -76,7 +76,7 @@ bool job_has_lock(const struct job *job, const char *spec);
 
 /* Excludes the caller's children and their descendants from the job, so that they get no signals. If `spec` is not NULL,
  * a child stays in the job if it or a descendant may have the hold's descriptor open. `spec` identifies that descriptor,
- * as for job_has_lock(). */
-void job_spare(struct job *job, const char *spec);
+ * as for job_has_lock(). Likewise, a child stays if `memfd` is not NULL and one of them has a memfd with that name open. */
+void job_spare(struct job *job, const char *spec, const char *memfd);
 
 #endif

@@ -147,7 +147,8 @@ struct warden_effect {
 		 * stops all other processes of its container, and continues them after the kill. */
 		DO_KILL,
 		/* Excludes a child of the warden and its descendants from the job if none of them has the hold's
-		 * descriptor. They are then not killed. See job_spare(). */
+		 * descriptor. They are then not killed. If the member `nested` is true, a nested guard --reenter
+		 * counts as having the descriptor. See job_spare(). */
 		DO_SPARE,
 		/* Searches the job for a process that still needs the lock. A nested guard --reenter always counts. If
 		 * the member `lock` is true, so does any process with the hold's descriptor. */
@@ -175,7 +176,7 @@ struct warden_effect {
 	} kind;
 	int sig;
 	enum reach reach;
-	bool ask, pause, lock;
+	bool ask, pause, lock, nested;
 	uint32_t outcome;
 	struct report report;
 };

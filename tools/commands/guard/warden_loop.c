@@ -34,6 +34,7 @@ struct loop {
 	int channel, signals;        /* the socket to guard, or -1 once guard is gone; a signalfd */
 	pid_t groups[REACH_ALL + 1]; /* for job_signal(), by who has had a signal */
 	const char *spec;            /* how job.h knows the hold's descriptor */
+	char marker[MARKER_TEXT];    /* the memfd that a nested guard --reenter has open */
 	bool childless;
 };
 
@@ -70,12 +71,9 @@ static void kill_do(struct loop *loop, const struct warden_effect *effect, struc
 
 static void search_do(const struct loop *loop, bool lock, struct results *results)
 {
-	char marker[MARKER_TEXT];
-
-	marker_name(marker, loop->duty->hold.token);
 	results->searched = true;
-	results->found =
-		job_has_memfd(&loop->job, marker) || (lock && job_has_lock(&loop->job, loop->spec));
+	results->found = job_has_memfd(&loop->job, loop->marker) ||
+		(lock && job_has_lock(&loop->job, loop->spec));
 }
 
 static void channel_close(struct loop *loop)
@@ -152,7 +150,10 @@ static void effect_do(
 	case DO_FORWARD: job_signal_command(job, effect->sig, group); break;
 	case DO_TERMINATE: results->survivors = job_ask_to_end(job); break;
 	case DO_KILL: kill_do(loop, effect, results); break;
-	case DO_SPARE: job_spare(job, loop->duty->close ? NULL : loop->spec); break;
+	case DO_SPARE:
+		job_spare(job, loop->duty->close ? NULL : loop->spec,
+			effect->nested ? loop->marker : NULL);
+		break;
 	case DO_SEARCH: search_do(loop, effect->lock, results); break;
 	case DO_TELL:
 	case DO_WARN:
@@ -331,6 +332,7 @@ _Noreturn void warden_run(const struct duty *duty, struct watchdog *watchdog,
 	const int err = loop_begin(&loop, launch);
 
 	request_write(duty->request, spec);
+	marker_name(loop.marker, duty->hold.token);
 	if (err) {
 		say("cannot start %s: %s", duty->argv[0], strerror(err));
 		/* The warden's exit opens the gate. */
