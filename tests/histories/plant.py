@@ -62,10 +62,14 @@ FAULTS = {
         "claim->ttl_ms));\n",
         "\tclaim_expire_at(engine, claim,\n\t\tdeadline_after(claim_clock(claim, &engine->now),\n"
         "\t\t\tplanted(\"cut\", 2) ? claim->ttl_ms / 2 : claim->ttl_ms));\n"),
-    "release": (  # a close that nobody hears
+    "release": (  # a close that releases nothing; the server frees its hold, so the engine must send it no notice
         "hold.c",
         "\tif (!claim)\n\t\treturn;\n\thold_end(",
-        "\tif (!claim || planted(\"release\", 20))\n\t\treturn;\n"
+        "\tif (!claim)\n\t\treturn;\n"
+        "\tif (list_empty(&claim->attention) && planted(\"release\", 20)) {\n"
+        "\t\tclaim->watched = false;\n"
+        "\t\treturn;\n"
+        "\t}\n"
         "\thold_end("),
     "order": (  # after a restart the last are the first
         "arrival.c",
