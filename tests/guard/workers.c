@@ -225,7 +225,7 @@ bool job_has_ended(const struct job *own)
 	return own->spared.count && job_children(own) == 0;
 }
 
-bool job_has_memfd(const struct job *unused, const char *name)
+bool job_has_memfd(const char *name)
 {
 	return false;
 }

@@ -1,6 +1,6 @@
 /* Runs a function in a child process with a time limit, so that a mount that hangs cannot block the caller. The child
  * may stay stuck in the mount after that limit. So it first closes its descriptors: each may hold a lock, or be a pipe whose
- * reader waits for its end. */
+ * reader waits for EOF. */
 #ifndef TOOLS_TIMED_CALL_H
 #define TOOLS_TIMED_CALL_H
 
@@ -22,8 +22,8 @@ char *timed_call_with(int ms, int kept, char *(*act)(const void *data), const vo
  * quarter of `ttl_ms` if that is sooner. 0 means no TTL. */
 char *timed_call_in_ttl(int64_t ttl_ms, int kept, char *(*act)(const void *data), const void *data);
 
-/* For a child that may get stuck in the mount: closes all descriptors but these two, which may be -1. The standard ones
- * become /dev/null. Folders stay open, since --mount may name one as /dev/fd/N. */
+/* For a child that may get stuck in the mount: closes all descriptors but these two, which may be -1. It reopens 0 to 2
+ * as /dev/null if it has closed them. Folders stay open, since --mount may name one as /dev/fd/N. */
 void descriptors_drop(int kept, int also_kept);
 
 /* Kills the child process `pid` with SIGKILL. Waits at most 100 ms for its end, because it may be stuck in a request to the

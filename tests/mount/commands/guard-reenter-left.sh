@@ -36,6 +36,9 @@ kill -CONT "$D"
 leave overtime --max-time $seconds
 next overtime
 
+guard middle --close -- "$LOKT" guard middle --reenter --max-time $seconds -- sh script middle "$LOKT"
+next middle
+
 leave signalled
 kill -TERM "$(warden_of signalled)"
 next signalled
@@ -48,6 +51,21 @@ says broken "the ancestor's hold has ended"
 check "the outer warden ends" wait_until 5 lib_dead "$warden"
 check "the job that only warns continues" runs broken
 
-for name in unrenewed overtime signalled broken; do
+for name in unrenewed overtime middle signalled broken; do
 	check "the other process of $name continues" runs $name-other
 done
+
+# A process that --max-time has spared reenters while the rest of the job still keeps the hold.
+cat >script <<'END'
+(until [ -e go ]; do sleep 0.02; done; exec "$2" guard "$1" --reenter -- ./work latecomer) &
+"$2" guard "$1" --reenter -- ./deaf "$1" &
+until [ -e "$1.pid" ]; do sleep 0.02; done
+END
+leave late --max-time $seconds --kill-after 5m
+wait_until 10 grep -q max-time late.err || fail "the job does not run out of time"
+touch go
+works latecomer
+kill -KILL "$(<late.pid)"
+code 2 guard late -w 1 -- true
+kill -KILL "$(<latecomer.pid)"
+check "the hold ends with the latecomer" wait_until 5 state_is late free

@@ -226,9 +226,9 @@ static bool job_has(const struct job *job, bool (*is)(const char *, const void *
 	return found;
 }
 
-bool job_has_memfd(const struct job *job, const char *name)
+bool job_has_memfd(const char *name)
 {
-	return job_has(job, is_memfd, name);
+	return job_has(&(struct job){0}, is_memfd, name);
 }
 
 bool job_has_lock(const struct job *job, const char *spec)

@@ -67,8 +67,9 @@ struct survivors job_running(const struct job *job, pid_t except);
  * job has ended: every process of the job descends from such a child, and no child vanishes until the caller reaps it. */
 size_t job_children(const struct job *job);
 
-/* Returns true if /proc shows that a process of the job has a memfd with this name open. */
-bool job_has_memfd(const struct job *job, const char *name);
+/* Returns true if /proc shows that a descendant of the caller has a memfd with this name open. Spared processes count too,
+ * since they can still start a guard --reenter. */
+bool job_has_memfd(const char *name);
 
 /* Returns true if /proc shows that a process of the job has the hold's descriptor open. `spec` identifies the descriptor:
  * it is a file name in locks/, or "pipe:[INODE]" if the job runs under a lease. */
@@ -76,7 +77,7 @@ bool job_has_lock(const struct job *job, const char *spec);
 
 /* Excludes the caller's children and their descendants from the job, so that they get no signals. If `spec` is not NULL,
  * a child stays in the job if it or a descendant may have the hold's descriptor open. `spec` identifies that descriptor,
- * as for job_has_lock(). Likewise, a child stays if `memfd` is not NULL and one of them has a memfd with that name open. */
+ * as for job_has_lock(). If `memfd` is not NULL, a child also stays if it or a descendant has a memfd of that name open. */
 void job_spare(struct job *job, const char *spec, const char *memfd);
 
 #endif

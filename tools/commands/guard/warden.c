@@ -72,15 +72,13 @@ struct warden warden_make(const struct duty *duty)
 
 /* What a command has left without the descriptor is no part of its job, if the command has ended by itself.
  *
- * A nested guard --reenter ends its own job, but only after the hold has ended. So it is not spared while this warden still
- * keeps the hold, or the next holder would start beside that job. */
+ * A nested guard --reenter stays in the job while the hold exists. On its own, it would notice the end of the hold only when
+ * the next holder has started. */
 static void bystanders_spare(const struct warden *warden, struct warden_effects *fx)
 {
-	const bool keeps_hold = !warden->duty->reentered && warden->verdict.state == STATE_HELD;
-
 	if (warden->command >= COMMAND_IN_DOUBT && !warden->cut_short && warden->job == JOB_LIVES &&
 		warden->hold != HOLD_LOST)
-		EMIT(fx, DO_SPARE, .nested = keeps_hold);
+		EMIT(fx, DO_SPARE, .nested = warden->verdict.state == STATE_HELD);
 }
 
 /* Under a CPU limit a busy job starves the search for its processes. So PID 1 stops its container during the first one. */

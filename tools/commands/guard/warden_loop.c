@@ -72,8 +72,8 @@ static void kill_do(struct loop *loop, const struct warden_effect *effect, struc
 static void search_do(const struct loop *loop, bool lock, struct results *results)
 {
 	results->searched = true;
-	results->found = job_has_memfd(&loop->job, loop->marker) ||
-		(lock && job_has_lock(&loop->job, loop->spec));
+	results->found =
+		job_has_memfd(loop->marker) || (lock && job_has_lock(&loop->job, loop->spec));
 }
 
 static void channel_close(struct loop *loop)
