@@ -1,0 +1,13 @@
+/* Delays the refusal of a lease until the cluster has committed its withdrawal. Until then the lease exists. A user who was
+ * refused earlier could reenter it on another host, and would then lose it without notice. */
+#ifndef FS_LATE_REFUSAL_H
+#define FS_LATE_REFUSAL_H
+
+#include "fs/files/common/daemon.h"
+#include "fs/files/common/request.h"
+
+/* Fails `request` with ERR_DECLARED once the lease `claim` has ended, or after CLUSTER_PATIENCE_MS. Returns false if the
+ * caller must fail the request now, because that lease has ended already or there is no memory. */
+bool refusal_delay(struct daemon *daemon, struct request *request, uint64_t claim);
+
+#endif
