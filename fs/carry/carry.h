@@ -83,9 +83,9 @@ struct carry_file {
 	};
 	/* In a cluster: the ordinal of the session that granted its lock; 0: it has none. */
 	uint32_t session;
-	bool undelivered; /* nobody got it, and it is to be closed */
+	bool undelivered; /* no client received it; must be closed */
 	union {
-		bool taking; /* a lease that a refused command gives back */
+		bool taking; /* a refused command releases this lease */
 		bool writable; /* the file `renew` is open for writing; 0.7.0 and earlier leave this false */
 	};
 	bool pending, privileged; /* a freeze that begins when it is closed */

@@ -333,8 +333,8 @@ void command_confirm(const struct daemon *daemon, fuse_req_t req, size_t size)
 		fuse_reply_write(req, size);
 }
 
-/* Keeps an outcome for the end of the hold. The engine does not learn of it before, so a cluster needs no commit.
- * Returns false after it has refused the request. */
+/* Stores an outcome until the hold ends. The engine receives the outcome only then, so a cluster commits nothing now.
+ * Refuses the request and returns false if the hold has ended or the daemon is stopping. */
 static bool outcome_keep(struct daemon *daemon, struct hold *hold, fuse_req_t req, uint32_t outcome,
 	const struct asked *asked)
 {

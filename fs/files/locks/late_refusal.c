@@ -26,7 +26,7 @@ static bool refusal_wants(const struct parked *parked, uint64_t file)
 	return false;
 }
 
-/* The answer is the same after a timeout, and when the daemon stops. */
+/* Fails the request with ERR_DECLARED, even if `err` reports a timeout or that the daemon is stopping. */
 static void refusal_end(struct daemon *daemon, struct parked *parked, enum err err)
 {
 	struct late_refusal *refusal = container_of(parked, struct late_refusal, parked);

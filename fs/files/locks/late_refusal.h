@@ -1,5 +1,6 @@
-/* Delays the refusal of a lease until the cluster has committed its withdrawal. Until then the lease exists. A user who was
- * refused earlier could reenter it on another host, and would then lose it without notice. */
+/* A lease that was granted to a user whom a declaration bars is withdrawn. This file delays the error reply until the
+ * cluster has committed the withdrawal. After an earlier reply, the user could still reenter the lease on another host, and
+ * would then lose it without notice. */
 #ifndef FS_LATE_REFUSAL_H
 #define FS_LATE_REFUSAL_H
 

@@ -16,7 +16,7 @@
 
 static struct cron_mount {
 	struct cron_mount *next;
-	const char *named; /* as from cron_mount_named() */
+	const char *named; /* cron_mount_named()'s value */
 	struct mount mount;
 } * found;
 

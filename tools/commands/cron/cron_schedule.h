@@ -25,7 +25,8 @@ bool cron_schedule_parse(struct cron_schedule *schedule, const char *text);
 /* Measures the gaps between the starts of all these schedules together, in the years 2001 to 2030. It ignores summer time. */
 struct cron_gaps cron_gaps_measure(const struct cron_schedule *schedules, size_t count);
 
-/* Returns the value for --overdue-after, such as "30h", which is the longest gap plus a margin. The string comes from str(). */
+/* Returns the value for --overdue-after, such as "30h", which is the longest gap plus a margin. The caller must not free the
+ * string, which is valid until str_release(). */
 const char *cron_watch_time(struct cron_gaps gaps);
 
 #endif

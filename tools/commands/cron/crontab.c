@@ -123,7 +123,7 @@ static struct cron_line line_parse(struct crontab_reader *reader, const char *te
 
 static void setting_keep(void *setting)
 {
-	(void)setting; /* base/str.h owns it */
+	(void)setting; /* str.c frees it */
 }
 
 void crontab_parse(struct crontab *crontab, const char *text, const char *home)

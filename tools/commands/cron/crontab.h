@@ -36,7 +36,7 @@ struct crontab {
 	size_t count;
 };
 
-/* Parses any text. `home` is the user's home folder. The lines' texts are strings of base/str.h. */
+/* Parses any text. `home` is the user's home folder. The strings in each line are valid until str_release(). */
 void crontab_parse(struct crontab *crontab, const char *text, const char *home);
 
 /* Writes the lines. The caller checks the stream for errors. */

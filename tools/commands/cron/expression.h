@@ -18,10 +18,11 @@ bool expression_matches(const char *expression, const char *text);
 /* Does the same, and fills in `count` groups. The first is the whole match. */
 bool expression_split(const char *expression, const char *text, regmatch_t *groups, size_t count);
 
-/* Returns the text of a group as a string of base/str.h, or "" if the group has matched nothing. */
+/* Returns the text of a group, or "" if the group has matched nothing. The result is valid until str_release(). */
 const char *expression_group(const char *text, regmatch_t group);
 
-/* Returns `text` with each match replaced, as a string of base/str.h. The expression must not match an empty text. */
+/* Returns `text` with each match replaced. The result is valid until str_release(). The expression must not match an empty
+ * text. */
 const char *expression_replace(const char *expression, const char *text, const char *replacement);
 
 #endif

@@ -1,4 +1,4 @@
-/* Wraps a cron job's command in `lokt guard`, and unwraps it again. All texts are strings of base/str.h.
+/* Wraps a cron job's command in `lokt guard`, and unwraps it again. Returned strings are valid until str_release().
  *
  *	/PATH/lokt guard NAME --try --close [--shared] --overdue-after TIME [-- /bin/bash -o pipefail] -c 'COMMAND' [LOG]
  *

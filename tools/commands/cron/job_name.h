@@ -5,8 +5,9 @@
 
 #include <stdint.h>
 
-/* Returns a name such as "restic-backup-3fa9c1", as a string of base/str.h. The digits depend on the host, the user and the
- * command, so that the same line is another job on each host of a cluster. If the name is taken, try the next `attempt`. */
+/* Returns a name such as "restic-backup-3fa9c1", which is valid until str_release(). The digits depend on the host, the user
+ * and the command, so the same line is a separate job on each host of a cluster. If the name is taken, try the next
+ * `attempt`. */
 const char *job_name_make(const char *command, unsigned attempt);
 
 /* Returns the first 64 bits of the text's SHA-256. */

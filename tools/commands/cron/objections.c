@@ -13,7 +13,7 @@
 #include "guarded_command.h"
 #include "named_scripts.h"
 
-#define GAP_MAX (399 * DAY_MINUTES) /* plus a day of margin, this is the limit of --overdue-after */
+#define GAP_MAX (399 * DAY_MINUTES) /* the limit of --overdue-after, minus one day of margin */
 #define LOKT ANY_WORD("lokt|loktfs")
 #define ALERT "--trouble\\b|\\bchat-alert\\.sh\\b"
 

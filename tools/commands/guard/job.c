@@ -236,7 +236,8 @@ bool job_has_lock(const struct job *job, const char *spec)
 	return job_has(job, is_lock, spec);
 }
 
-/* A process that does not show its descriptors may have the lock. */
+/* Returns true if `eldest` or a descendant has the lock `spec` or the memfd `memfd` open. Either may be NULL. A process
+ * whose descriptors cannot be read counts as having the lock. */
 static bool family_may_have(pid_t eldest, const char *spec, const char *memfd)
 {
 	struct family family = {0};

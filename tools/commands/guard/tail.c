@@ -129,7 +129,7 @@ static int64_t start_find(const struct duty *duty)
 	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000 - (boot_ms() - duty->granted_ms);
 }
 
-/* For timed_call(). */
+/* Saves the end of a failed job's output for each of its watched locks. Runs in the child process of timed_call_with(). */
 static char *failure_keep(const void *data)
 {
 	const struct failure *failure = data;
@@ -140,7 +140,7 @@ static char *failure_keep(const void *data)
 	char name[NAME_MAX_LEN + 1];
 	struct caller caller;
 
-	inheritance_drop(); /* if this process gets stuck, it keeps no pipe of guard's caller */
+	inheritance_drop(); /* a stuck child must not keep the pipes of guard's caller open */
 	caller_find(&caller, duty->mount, "-"); /* with a label it looks up no user */
 	for (const char *names = duty->request->names; names_next(&names, name);) {
 		if (!is_watched(duty->mount, name, caller.uid))

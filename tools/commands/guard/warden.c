@@ -70,10 +70,10 @@ struct warden warden_make(const struct duty *duty)
 
 /* ---- ending the job ---- */
 
-/* What a command has left without the descriptor is no part of its job, if the command has ended by itself.
+/* If the command has exited by itself, excludes from the job the leftover processes that lack the hold's descriptor.
  *
- * A nested guard --reenter stays in the job while the hold exists. On its own, it would notice the end of the hold only when
- * the next holder has started. */
+ * A nested guard --reenter stays in the job while the hold exists. Outside the job, that guard would notice the end of the
+ * hold only after the next holder has started. */
 static void bystanders_spare(const struct warden *warden, struct warden_effects *fx)
 {
 	if (warden->command >= COMMAND_IN_DOUBT && !warden->cut_short && warden->job == JOB_LIVES &&

@@ -76,7 +76,8 @@ static char *sample_write(const struct mount *mount)
 	return NULL;
 }
 
-/* For timed_call(). The reader ends without freeing anything. */
+/* Finds the mount and returns the text from sample_write(), or NULL on failure. Runs in a child process with a time limit.
+ * The child exits afterwards, so this function need not free its memory. */
 static char *reader_run(const void *data)
 {
 	const struct reader *reader = data;

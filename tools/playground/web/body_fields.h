@@ -16,12 +16,12 @@ const cJSON *field_get(const struct http_request *request, const char *key);
 /* Replies that a member of the body is wrong, and returns false. */
 bool field_refuse(struct http_request *request, const char *field, const char *wanted);
 
-/* These members must be there. Seconds are rounded to milliseconds. */
+/* These functions read required members of the body. Seconds are rounded to milliseconds. */
 bool field_name(struct http_request *request, const char *key, int also, const char **name);
 bool field_seconds(struct http_request *request, const char *key, double *seconds);
 bool field_token(struct http_request *request, long long *token);
 
-/* These members may be absent, and are then empty or false. */
+/* These functions read optional members. An absent member yields an empty string or false. */
 bool field_reason(struct http_request *request, const char **reason);
 bool field_flag(struct http_request *request, const char *key, bool *flag);
 

@@ -7,7 +7,8 @@
 /* Returns the parsed status.json for the caller to delete, or NULL after replying with an error. */
 cJSON *action_status(struct http_request *request, const char *what);
 
-/* Returns true if the mount is in its cluster. A stalled mount is, because its holds and requests outlast an election. */
+/* Returns true if the mount is a member of its cluster. A stalled mount counts as a member, because its holds and requests
+ * survive an election. */
 bool status_is_member(const cJSON *status);
 
 /* Returns false, after replying, unless the mount is in its cluster. */

@@ -205,7 +205,8 @@ static void descriptions_read(cJSON *records, const struct mount *mount)
 	}
 }
 
-/* For timed_call(). The writer ends without freeing anything. */
+/* Reads the timeline and returns the page's HTML, or NULL with errno set. Runs in the child process of timed_call_with().
+ * The child exits afterwards, so this function need not free its memory. */
 static char *writer_run(const void *data)
 {
 	static struct lanes lanes; /* too large for a small stack */

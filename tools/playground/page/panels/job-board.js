@@ -70,7 +70,7 @@ async function acknowledge() {
 	await refresh();
 }
 
-/** The word of the column STATE, and its tone. @param {BoardRow} job @returns {[string, string]} */
+/** Returns the text and the style of the job's STATE badge. @param {BoardRow} job @returns {[string, string]} */
 function stateOf({ state, trouble, watch }) {
 	const word = { untold: 'no outcome', none: '–' }[state] ?? state;
 	if (trouble) return [word, 'bad'];
