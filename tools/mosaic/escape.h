@@ -1,4 +1,5 @@
-/* Ends the demo when the mount hangs. A process that waits for a reply from a FUSE mount reacts only to SIGKILL. */
+/* Ends the demo when the mount hangs. A process that waits for a reply from a FUSE mount reacts only to SIGKILL. If the
+ * server has already read the request, the kernel delays even that exit until the reply. */
 #ifndef MOSAIC_ESCAPE_H
 #define MOSAIC_ESCAPE_H
 

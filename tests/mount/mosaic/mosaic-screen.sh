@@ -171,7 +171,14 @@ left $name
 # ---- the lock service hangs ----
 paint 80x24
 sees 'chain +whole, [1-9]'
-kill -STOP "$D"
+# No signal ends a process whose request the server has read and not answered (fs/FUSE.md, fact 5). So the demo is stopped
+# first, which happens only between two requests.
+demo=$(shown_pid)
+for pid in "$demo" "$D"; do
+	kill -STOP "$pid"
+	wait_until 5 lib_halted "$pid" || fail "process $pid does not stop"
+done
+kill -CONT "$demo"
 insist() {
 	press C-c
 	on_screen 'code 130,'
