@@ -114,6 +114,35 @@ static bool link_is(const char *link, const void *name)
 		strchr(" ", last[1 + strlen(name)]);
 }
 
+static bool is_lock(const char *link, const void *spec)
+{
+	return strcmp(link, spec) == 0 || (link_is(link, spec) && strstr(link, "/locks/"));
+}
+
+static bool is_memfd(const char *link, const void *name)
+{
+	char file[NAME_MAX];
+
+	snprintf(file, sizeof(file), "memfd:%s", (const char *)name);
+	return link_is(link, file);
+}
+
+/* Returns true if `eldest` or a descendant has the lock `spec` or the memfd `memfd` open. Either may be NULL. A process
+ * whose descriptors cannot be read counts as having the lock. */
+static bool family_may_have(pid_t eldest, const char *spec, const char *memfd)
+{
+	struct family family = {0};
+	bool found = false;
+
+	family_add(&family, eldest);
+	family_complete(&family);
+	for (size_t i = 0; i < family.count && !found; i++)
+		found = (spec && process_has_link(family.all[i], is_lock, spec) != 0) ||
+			(memfd && process_has_link(family.all[i], is_memfd, memfd) > 0);
+	free(family.all);
+	return found;
+}
+
 /* Another program may have the same name, and must not be spared. */
 static bool is_renewer(pid_t pid)
 {
@@ -202,19 +231,6 @@ size_t job_children(const struct job *job)
 	return roots.count;
 }
 
-static bool is_lock(const char *link, const void *spec)
-{
-	return strcmp(link, spec) == 0 || (link_is(link, spec) && strstr(link, "/locks/"));
-}
-
-static bool is_memfd(const char *link, const void *name)
-{
-	char file[NAME_MAX];
-
-	snprintf(file, sizeof(file), "memfd:%s", (const char *)name);
-	return link_is(link, file);
-}
-
 static bool job_has(const struct job *job, bool (*is)(const char *, const void *), const char *name)
 {
 	const struct family pids = job_list(job);
@@ -234,22 +250,6 @@ bool job_has_memfd(const char *name)
 bool job_has_lock(const struct job *job, const char *spec)
 {
 	return job_has(job, is_lock, spec);
-}
-
-/* Returns true if `eldest` or a descendant has the lock `spec` or the memfd `memfd` open. Either may be NULL. A process
- * whose descriptors cannot be read counts as having the lock. */
-static bool family_may_have(pid_t eldest, const char *spec, const char *memfd)
-{
-	struct family family = {0};
-	bool found = false;
-
-	family_add(&family, eldest);
-	family_complete(&family);
-	for (size_t i = 0; i < family.count && !found; i++)
-		found = (spec && process_has_link(family.all[i], is_lock, spec) != 0) ||
-			(memfd && process_has_link(family.all[i], is_memfd, memfd) > 0);
-	free(family.all);
-	return found;
 }
 
 void job_spare(struct job *job, const char *spec, const char *memfd)
