@@ -48,8 +48,9 @@ bool refusal_delay(struct daemon *daemon, struct request *request, uint64_t clai
 	static const struct parked_type type = {
 		refusal_is_blocked, refusal_wants, refusal_resume, refusal_end};
 	const uint64_t now_ns = clock_mono();
-	struct late_refusal *refusal =
-		engine_holds(daemon->host.engine, claim) ? malloc(sizeof(*refusal)) : NULL;
+	const bool pending =
+		daemon->host.backend->commits_later && engine_holds(daemon->host.engine, claim);
+	struct late_refusal *refusal = pending ? malloc(sizeof(*refusal)) : NULL;
 
 	if (!refusal)
 		return false;

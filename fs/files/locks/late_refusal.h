@@ -8,7 +8,7 @@
 #include "fs/files/common/request.h"
 
 /* Fails `request` with ERR_DECLARED once the lease `claim` has ended, or after CLUSTER_PATIENCE_MS. Returns false if the
- * caller must fail the request now, because that lease has ended already or there is no memory. */
+ * caller must fail the request now: on a single host, if that lease has ended already, or if there is no memory. */
 bool refusal_delay(struct daemon *daemon, struct request *request, uint64_t claim);
 
 #endif

@@ -28,3 +28,20 @@ refused "$first" EACCES
 ask_as $ada again "$LEASE:near/$lease"
 refused "$again" EACCES
 leaves_nothing x
+
+# A second waiter with that label shares the first one's grant, so its refusal also waits for the withdrawal.
+for host in far near; do
+	declaration x 666
+	hold holder x
+	wait_as $ada first far/$lease
+	wait_as $ada second $host/$lease
+	chmod 644 near/declared/x
+	let_go "$holder"
+	refused "$second" EACCES
+	# On a slow machine the second waiter is denied while it is still queued, and then has no withdrawal to wait for.
+	! happened ".event == \"deny\" and .pid == $second" || refused "$first" EACCES
+	ask_as $ada again "$LEASE:near/$lease"
+	refused "$again" EACCES
+	refused "$first" EACCES
+	leaves_nothing x
+done
