@@ -55,17 +55,28 @@ for name in unrenewed overtime middle signalled broken; do
 	check "the other process of $name continues" runs $name-other
 done
 
-# A process that --max-time has spared reenters while the rest of the job still keeps the hold.
+# A process that was spared reenters while the rest of the job still keeps the hold. It then belongs to the job again.
 cat >script <<'END'
-(until [ -e go ]; do sleep 0.02; done; exec "$2" guard "$1" --reenter -- ./work latecomer) &
+(until [ -e "$1.go" ]; do sleep 0.02; done; exec "$2" guard "$1" --reenter --on-lost warn -- ./work "$1-comer") &
 "$2" guard "$1" --reenter -- ./deaf "$1" &
 until [ -e "$1.pid" ]; do sleep 0.02; done
 END
-leave late --max-time $seconds --kill-after 5m
-wait_until 10 grep -q max-time late.err || fail "the job does not run out of time"
-touch go
-works latecomer
+
+# come_late NAME FLAG…: runs the script until --max-time has passed, and then lets the spared process start NAME-comer.
+come_late() {
+	leave "$@" --max-time $seconds
+	wait_until 10 grep -q max-time "$1.err" || fail "the job does not run out of time"
+	touch "$1.go"
+	works "$1-comer"
+}
+
+come_late hung --ttl $seconds --kill-after 5m
+kill -STOP "$D"
+check "the latecomer ends while the daemon hangs" wait_until 10 dead hung-comer
+kill -CONT "$D"
+
+come_late late --kill-after 5m
 kill -KILL "$(<late.pid)"
 code 2 guard late -w 1 -- true
-kill -KILL "$(<latecomer.pid)"
+kill -KILL "$(<late-comer.pid)"
 check "the hold ends with the latecomer" wait_until 5 state_is late free

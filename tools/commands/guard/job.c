@@ -169,11 +169,28 @@ static void renewers_spare(struct job *job)
 	free(roots.all);
 }
 
+/* Returns to the job each spared child that has since started a guard --reenter, directly or through a descendant. A
+ * renewer stays spared, so that it can release its lease. */
+static void latecomers_adopt(struct job *job)
+{
+	struct family *spared = &job->spared;
+	size_t count = 0;
+
+	if (!job->memfd)
+		return;
+	for (size_t i = 0; i < spared->count; i++)
+		if (is_renewer(spared->all[i]) ||
+			!family_may_have(spared->all[i], NULL, job->memfd))
+			spared->all[count++] = spared->all[i];
+	spared->count = count;
+}
+
 struct survivors job_kill(struct job *job, bool ask)
 {
 	struct survivors survivors = {0};
 	struct family parents = {0};
 
+	latecomers_adopt(job);
 	renewers_spare(job);
 	job_signal(job, SIGSTOP, JOB_NO_GROUP);
 	/* Once more, for the children that began before their parents had stopped. */
@@ -254,6 +271,8 @@ bool job_has_lock(const struct job *job, const char *spec)
 
 void job_spare(struct job *job, const char *spec, const char *memfd)
 {
+	job->memfd = memfd;
+	latecomers_adopt(job);
 	const struct family roots = job_roots(job);
 
 	for (size_t i = 0; i < roots.count; i++)
