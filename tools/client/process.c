@@ -124,6 +124,24 @@ int process_has_lock(int64_t pid, const char *name)
 	return process_has_link(pid, is_lock_link, name);
 }
 
+bool process_has_variable(int64_t pid, const char *variable)
+{
+	char path[64], *entry = NULL;
+	size_t room = 0;
+	bool found = false;
+
+	snprintf(path, sizeof(path), "/proc/%" PRId64 "/environ", pid);
+	FILE *stream = fopen(path, "re");
+
+	if (!stream)
+		return false;
+	while (!found && getdelim(&entry, &room, '\0', stream) > 0)
+		found = strcmp(entry, variable) == 0;
+	free(entry);
+	fclose(stream);
+	return found;
+}
+
 bool guard_has_argument(int64_t pid, const char *word)
 {
 	char line[1024];

@@ -41,6 +41,9 @@ int process_has_lock(int64_t pid, const char *name);
  * a group, or the value of a flag. */
 bool guard_has_argument(int64_t pid, const char *word);
 
+/* Returns true if a process was started with this NAME=VALUE in its environment. */
+bool process_has_variable(int64_t pid, const char *variable);
+
 /* Returns true if a process has this group, as its own or as a supplementary one. */
 bool process_in_group(int64_t pid, int64_t gid);
 

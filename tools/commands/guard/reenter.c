@@ -96,29 +96,38 @@ int reenter_await(struct mount *mount, const char *flag, struct request *request
 
 /* In a container the holder has another pid than in the status. A process may also have inherited the hold, from a guard
  * that has returned. In both cases its descriptor is the evidence. The lease of --grace has none, so there its
- * guard or its warden must be an ancestor. With `strict` an equal start time is not enough. */
-static bool has_hold(int64_t pid, const cJSON *holder, const char *name, bool strict)
+ * guard or its warden must be an ancestor. That evidence counts if LOKT_TOKEN has `named` the hold or, unless `strict` is
+ * true, if the process has the holder's start time. */
+static bool has_hold(int64_t pid, const cJSON *holder, const char *name, bool strict, bool named)
 {
-	const char *token = getenv("LOKT_TOKEN");
 	const bool coeval = json_int(holder, "pid_start_ns", 0) == process_start_ns(pid);
 
 	if (coeval && json_int(holder, "pid", 0) == pid)
 		return true;
-	if ((strict || !coeval) &&
-		!(token && strtoll(token, NULL, 10) == json_int(holder, "token", 0)))
+	if (!named && (strict || !coeval))
 		return false;
 	return holder_has_grace(holder) ? process_is_guard(pid) && guard_has_argument(pid, name)
 					: process_has_lock(pid, name) > 0;
 }
 
+/* A guard of another name replaces LOKT_TOKEN for its command. So unless `strict` is true, an ancestor's LOKT_TOKEN counts too. */
 static bool is_inherited(const cJSON *holder, const char *name, bool strict)
 {
+	const int64_t token = json_int(holder, "token", 0);
+	const char *own = getenv("LOKT_TOKEN");
+	bool named = own && strtoll(own, NULL, 10) == token;
+	char variable[64];
+
 	if (host_is_remote(holder) ||
 		(json_is(holder, "kind", "lease") && !holder_has_grace(holder)))
 		return false;
-	for (int64_t pid = process_self(); pid > 0; pid = process_parent(pid))
-		if (has_hold(pid, holder, name, strict))
+	snprintf(variable, sizeof(variable), "LOKT_TOKEN=%" PRId64, token);
+	for (int64_t pid = process_self(); pid > 0; pid = process_parent(pid)) {
+		if (own && !named && !strict)
+			named = process_has_variable(pid, variable);
+		if (has_hold(pid, holder, name, strict, named))
 			return true;
+	}
 	return false;
 }
 
