@@ -43,3 +43,18 @@ returns down 0
 returns loading 0
 returns reader 2
 same "the steps that ran" "./down.ran ./loading.ran" "$(echo ./*.ran)"
+
+# The command has ended, and its background process keeps the lease. Another one, without the descriptor, reenters later.
+mkfifo late.go
+cat >script <<'END'
+(: <late.go; exec "$1" guard late --reenter -- ./work comer) &
+END
+# shellcheck disable=SC2016 # the inner shell expands it
+guard late --grace 1h -- sh -c './work late & ./wrap sh script "$0"' "$LOKT"
+returns late 0
+: >late.go
+works comer
+kill -KILL "$(<late.pid)"
+code 2 guard late -w 1 -- true
+kill -KILL "$(<comer.pid)"
+check "the lease ends with the inner job" wait_until 5 state_is late free

@@ -55,7 +55,7 @@ for name in unrenewed overtime middle signalled broken; do
 	check "the other process of $name continues" runs $name-other
 done
 
-# A process that was spared reenters while the rest of the job still keeps the hold. It then belongs to the job again.
+# A process that was spared reenters while the rest of the job still keeps the hold. The outer guard ends it with that job.
 cat >script <<'END'
 (until [ -e "$1.go" ]; do sleep 0.02; done; exec "$2" guard "$1" --reenter --on-lost warn -- ./work "$1-comer") &
 "$2" guard "$1" --reenter -- ./deaf "$1" &
@@ -74,6 +74,10 @@ come_late hung --ttl $seconds --kill-after 5m
 kill -STOP "$D"
 check "the latecomer ends while the daemon hangs" wait_until 10 dead hung-comer
 kill -CONT "$D"
+
+come_late forced --kill-after 5m
+code 0 unlock --force forced
+ends forced forced-comer
 
 come_late late --kill-after 5m
 kill -KILL "$(<late.pid)"

@@ -169,7 +169,7 @@ static void renewers_spare(struct job *job)
 	free(roots.all);
 }
 
-/* Returns to the job each spared child that has since started a guard --reenter, directly or through a descendant. A
+/* Puts a spared child back into the job if it or a descendant now runs a guard --reenter under this hold. A
  * renewer stays spared, so that it can release its lease. */
 static void latecomers_adopt(struct job *job)
 {

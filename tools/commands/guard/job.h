@@ -14,7 +14,8 @@ struct job {
 	pid_t command; /* the pid of guard's command, or 0 once it has ended */
 	/* The caller's children that do not count as part of the job. They and their descendants get no signals. */
 	struct family spared;
-	const char *memfd; /* the argument of the last job_spare(), or NULL; not owned */
+	/* The name of the memfd that puts a spared child back into the job, or NULL. Set by job_spare(); not owned. */
+	const char *memfd;
 	/* Until when to wait for nested runs of guard --grace to release their leases after the job was killed, on
 	 * CLOCK_BOOTTIME. 0 if there is no such wait. */
 	int64_t release_ms;
@@ -79,7 +80,8 @@ bool job_has_lock(const struct job *job, const char *spec);
 /* Excludes the caller's children and their descendants from the job, so that they get no signals. If `spec` is not NULL,
  * a child stays in the job if it or a descendant may have the hold's descriptor open. `spec` identifies that descriptor,
  * as for job_has_lock(). If `memfd` is not NULL, a child also stays if it or a descendant has a memfd of that name open.
- * If they open one later, the next job_spare() or job_kill() returns that child to the job. */
+ * A child that was spared earlier comes back into the job on that condition. job_kill() checks this again, with the
+ * `memfd` of the latest call. */
 void job_spare(struct job *job, const char *spec, const char *memfd);
 
 #endif

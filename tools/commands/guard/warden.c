@@ -73,12 +73,13 @@ struct warden warden_make(const struct duty *duty)
 /* If the command has exited by itself, excludes from the job the leftover processes that lack the hold's descriptor.
  *
  * A nested guard --reenter stays in the job while the hold exists. Outside the job, that guard would notice the end of the
- * hold only after the next holder has started. */
+ * hold only after the next holder has started. Once --max-time has passed, it stays after a break too. */
 static void bystanders_spare(const struct warden *warden, struct warden_effects *fx)
 {
 	if (warden->command >= COMMAND_IN_DOUBT && !warden->cut_short && warden->job == JOB_LIVES &&
 		warden->hold != HOLD_LOST)
-		EMIT(fx, DO_SPARE, .nested = warden->verdict.state == STATE_HELD);
+		EMIT(fx, DO_SPARE,
+			.nested = warden->verdict.state == STATE_HELD || warden->overtime);
 }
 
 /* Under a CPU limit a busy job starves the search for its processes. So PID 1 stops its container during the first one. */
@@ -193,18 +194,18 @@ static void outcome_report(struct warden *warden, struct warden_effects *fx)
 	EMIT(fx, DO_OUTCOME, .outcome = warden->outcome);
 }
 
-/* Returns true if --max-time, or the deadline of the hold, may still make the job a failure. The warden then needs its descriptor
- * to report that. A renewer needs none. */
-static bool outcome_may_change(const struct warden *warden)
+/* Returns true if the warden keeps its descriptor for as long as the job has one. It needs it to report a failure that
+ * --max-time or the hold's deadline may still cause. Under --grace it needs it for a guard --reenter that starts later, since
+ * that guard relies on the warden to keep the lease. */
+static bool descriptor_is_needed(const struct warden *warden)
 {
 	const struct duty *duty = warden->duty;
 
 	if (duty->reentered)
 		return false;
-	if (overtime_ms(warden) != NEVER)
+	if (overtime_ms(warden) != NEVER || duty->renewer.lease)
 		return true;
-	return warden->verdict.deadline_ms != NEVER && duty->on_lost != LOST_WARN &&
-		!duty->renewer.lease;
+	return warden->verdict.deadline_ms != NEVER && duty->on_lost != LOST_WARN;
 }
 
 /* Returns true if the rest of the job is known to keep the lock, by its own descriptor or by the warden's. */
@@ -234,14 +235,14 @@ static void early_tend(struct warden *warden, bool trying, struct warden_effects
 	}
 }
 
-/* Searches for a reason to keep the warden's descriptor: a nested guard --reenter or, while the outcome may change, any process
+/* Searches for a reason to keep the warden's descriptor: a nested guard --reenter or, if descriptor_is_needed(), any process
  * that has the lock open. A background helper often closes the lock as it starts, so the first intervals are short. */
 static void descriptor_search(struct warden *warden, struct warden_effects *fx)
 {
 	warden->interval_ms = warden->interval_ms ? least(2 * warden->interval_ms, LAST_INTERVAL_MS)
 						  : FIRST_INTERVAL_MS;
 	warden->search_ms = warden->now_ms + warden->interval_ms;
-	EMIT(fx, DO_SEARCH, .lock = outcome_may_change(warden));
+	EMIT(fx, DO_SEARCH, .lock = descriptor_is_needed(warden));
 }
 
 static void descriptor_close(struct warden *warden, struct warden_effects *fx)
