@@ -37,7 +37,9 @@ for host in far near; do
 	wait_as $ada second $host/$lease
 	chmod 644 near/declared/x
 	let_go "$holder"
-	refused "$second" EACCES
+	wait_until 5 lib_opened "$second" || fail "the second waiter gets no answer"
+	# EIO means that the lease was withdrawn before this waiter's host could answer.
+	[[ $(said "$second") = 'open EIO '* ]] || refused "$second" EACCES
 	# On a slow machine the second waiter is denied while it is still queued, and then has no withdrawal to wait for.
 	! happened ".event == \"deny\" and .pid == $second" || refused "$first" EACCES
 	ask_as $ada again "$LEASE:near/$lease"

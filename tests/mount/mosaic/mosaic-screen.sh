@@ -171,8 +171,8 @@ left $name
 # ---- the lock service hangs ----
 paint 80x24
 sees 'chain +whole, [1-9]'
-# No signal ends a process whose request the server has read and not answered (fs/FUSE.md, fact 5). So the demo is stopped
-# first, which happens only between two requests.
+# No signal ends a process whose request the server has read and not answered (fs/FUSE.md, fact 5). So stop the demo
+# before the server. SIGSTOP takes effect only when the demo has no request pending.
 demo=$(shown_pid)
 for pid in "$demo" "$D"; do
 	kill -STOP "$pid"
