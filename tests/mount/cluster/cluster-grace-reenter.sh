@@ -44,17 +44,30 @@ returns loading 0
 returns reader 2
 same "the steps that ran" "./down.ran ./loading.ran" "$(echo ./*.ran)"
 
-# The command has ended, and its background process keeps the lease. Another one, without the descriptor, reenters later.
+# The command has ended, and its background process keeps the lease. Another one, without the descriptor, reenters after
+# --max-time.
 mkfifo late.go
 cat >script <<'END'
 (: <late.go; exec "$1" guard late --reenter -- ./work comer) &
 END
 # shellcheck disable=SC2016 # the inner shell expands it
-guard late --grace 1h -- sh -c './work late & ./wrap sh script "$0"' "$LOKT"
+guard late --grace 1h --max-time $((4 * ${LOKT_TEST_PATIENCE:-1})) --kill-after 5m -- \
+	sh -c './deaf late & ./wrap sh script "$0"' "$LOKT"
 returns late 0
+says late max-time
+sleep 0.5 # the warden checks again whether it needs its descriptor
 : >late.go
 works comer
 kill -KILL "$(<late.pid)"
 code 2 guard late -w 1 -- true
 kill -KILL "$(<comer.pid)"
 check "the lease ends with the inner job" wait_until 5 state_is late free
+
+# Without --max-time the release does not depend on the warden, so a --try right after the job is not skipped.
+guard prompt --grace 1h -- sh -c './work prompt & ./wrap sh -c "./work bystander &"'
+returns prompt 0
+works bystander
+awk '/^PPid:/ { print $2 }' "/proc/$(<prompt.pid)/status" >warden.pid
+kill -STOP "$(<warden.pid)"
+finish prompt
+kill -CONT "$(<warden.pid)"

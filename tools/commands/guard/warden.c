@@ -195,17 +195,18 @@ static void outcome_report(struct warden *warden, struct warden_effects *fx)
 }
 
 /* Returns true if the warden keeps its descriptor for as long as the job has one. It needs it to report a failure that
- * --max-time or the hold's deadline may still cause. Under --grace it needs it for a guard --reenter that starts later, since
- * that guard relies on the warden to keep the lease. */
+ * --max-time or the hold's deadline may still cause. After --max-time it still needs it, for a guard --reenter that starts
+ * late. Otherwise it closes the descriptor early, since keeping it delays the release until the next search. */
 static bool descriptor_is_needed(const struct warden *warden)
 {
 	const struct duty *duty = warden->duty;
 
 	if (duty->reentered)
 		return false;
-	if (overtime_ms(warden) != NEVER || duty->renewer.lease)
+	if (duty->max_time_ms != DURATION_NONE)
 		return true;
-	return warden->verdict.deadline_ms != NEVER && duty->on_lost != LOST_WARN;
+	return warden->verdict.deadline_ms != NEVER && duty->on_lost != LOST_WARN &&
+		!duty->renewer.lease;
 }
 
 /* Returns true if the rest of the job is known to keep the lock, by its own descriptor or by the warden's. */

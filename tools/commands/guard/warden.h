@@ -5,8 +5,8 @@
  * - The command exits by itself. The warden closes its descriptor, and watches the hold while descendants have theirs.
  *   It closes the descriptor later in two cases:
  *   - A nested guard --reenter still runs. The warden waits until that guard has ended.
- *   - --max-time or a deadline of the hold may still turn the outcome into a failure, or the hold is the lease of --grace.
- *     The warden waits until it finds no descendant with a descriptor of the hold.
+ *   - The job has --max-time, or a deadline of the hold may still turn the outcome into a failure. The warden waits until
+ *     it finds no descendant with a descriptor of the hold.
  * - The command is killed by a signal, or exits after a signal that asked it to end. The warden keeps its descriptor
  *   until all descendants have ended. command_note() in warden.c says which signals and exit codes count here.
  * - The command ends, and guard's exit will end the container. The warden kills all descendants, so that the lock is free
