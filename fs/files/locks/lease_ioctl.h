@@ -4,7 +4,8 @@
 
 #include "fs/files/common/handle.h"
 
-/* `renew` is the open file. `data` is the ioctl's argument, a struct lease_ioctl that may be unaligned. */
+/* Shows, renews or releases the caller's lease, and replies to `req`. `renew` is the open file that received the ioctl.
+ * `data` is the ioctl's argument, a struct lease_ioctl that may be unaligned. */
 void lease_ioctl_answer(
 	struct daemon *daemon, const struct handle *renew, fuse_req_t req, const void *data);
 

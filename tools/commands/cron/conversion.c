@@ -16,7 +16,7 @@
 #include "job_name.h"
 #include "objections.h"
 
-/* The result for one line. */
+/* The result of converting one crontab line. */
 struct line_result {
 	struct cron_line *line;
 	const char *objection;          /* why the line is left unchanged, or NULL */

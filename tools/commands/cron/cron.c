@@ -20,7 +20,7 @@
 
 static char input[INPUT_MAX + 1];
 
-/* Fills `input`. Returns NULL, or the reason for a failure. */
+/* Reads the whole crontab from `fd` into `input`. Returns NULL, or the reason for a failure. */
 static const char *input_fill(int fd)
 {
 	size_t len = 0;
@@ -50,7 +50,7 @@ static bool input_read(const char *path)
 	return !why;
 }
 
-/* Under sudo, HOME may be another user's. */
+/* Returns the effective user's home folder. Uses HOME only if that user owns it, since under sudo it may be another's. */
 static const char *home_find(void)
 {
 	const char *home = getenv("HOME");

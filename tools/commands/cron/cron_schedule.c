@@ -25,7 +25,7 @@ static bool bit_is_set(uint64_t set, int number)
 	return set >> number & 1;
 }
 
-/* Skips the character if it is next. */
+/* If the text at `*at` begins with `letter`, advances `*at` past it and returns true. */
 static bool letter_take(const char **at, char letter)
 {
 	const bool found = **at == letter;
@@ -34,7 +34,7 @@ static bool letter_take(const char **at, char letter)
 	return found;
 }
 
-/* Returns -1 unless a number of up to four digits is next. */
+/* Parses the number at `*at` and advances past it. Returns the number, or -1 unless it has one to four digits. */
 static int number_take(const char **at)
 {
 	const size_t digits = strspn(*at, "0123456789");
@@ -55,7 +55,8 @@ static int value_take(const char **at, const struct cron_field *field)
 	return number_take(at);
 }
 
-/* Returns the values of one item in a field's list, or 0 if the item is invalid. Only a range may have a step. */
+/* Parses one comma-separated item of a schedule field, such as 1-9/2. Returns its values as a bit mask, or 0 if the item is
+ * invalid. Only a range may have a step. */
 static uint64_t item_take(const char **at, const struct cron_field *field)
 {
 	int first = field->low, last = field->high, step = 1;
@@ -76,7 +77,7 @@ static uint64_t item_take(const char **at, const struct cron_field *field)
 	return values;
 }
 
-/* Returns the values of a field, or 0 if it is invalid. It also skips the blanks after the field. */
+/* Parses one schedule field, and skips the blanks after it. Returns its values as a bit mask, or 0 if it is invalid. */
 static uint64_t field_take(const char **at, struct cron_field field)
 {
 	uint64_t values = 0, more;
@@ -119,7 +120,7 @@ bool cron_schedule_parse(struct cron_schedule *schedule, const char *text)
 		schedule->weekdays && !*at;
 }
 
-/* A walk through the calendar. Its times are minutes since the start of FIRST_YEAR. */
+/* The state of a calendar scan that measures the gaps between a job's starts. Times are minutes since FIRST_YEAR began. */
 struct calendar_walk {
 	const struct cron_schedule *schedules;
 	size_t count;
@@ -145,7 +146,7 @@ static bool is_due(const struct cron_schedule *schedule, int month, int day, int
 	return bit_is_set(schedule->months, month) && matches >= (schedule->both_days ? 2 : 1);
 }
 
-/* Adds a schedule's starts to those of one day, which has a set of minutes for each hour. */
+/* Adds the times of day at which `schedule` fires to `starts`, which has a bit mask of minutes for each hour. */
 static void starts_merge(
 	struct calendar_walk *walk, const struct cron_schedule *schedule, uint64_t starts[24])
 {

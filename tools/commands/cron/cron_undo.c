@@ -11,7 +11,7 @@
 #include "guarded_command.h"
 #include "objections.h"
 
-/* Restores a converted line. Returns the line's note, or NULL. */
+/* Restores the original command of a converted crontab line. Returns a note about the line for the user, or NULL. */
 static const char *line_undo(struct cron_line *line)
 {
 	const char *mount = cron_mount_named(&line->variables);

@@ -63,7 +63,7 @@ static void digest_update(struct crontab_reader *reader, const char *setting)
 	reader->variables.digest ^= job_text_hash(setting);
 }
 
-/* Returns false if the line sets no variable. */
+/* Parses a crontab line as NAME=VALUE, and records the variable in `reader`. Returns false if the line sets no variable. */
 static bool setting_parse(struct crontab_reader *reader, const char *text)
 {
 	const char *equals = strchr(text, '=');
@@ -85,7 +85,8 @@ static bool setting_parse(struct crontab_reader *reader, const char *text)
 	return true;
 }
 
-/* cronie allows a '-' before the schedule, and flags such as -n after it. Returns false if the line is no job. */
+/* Splits a crontab line into its schedule and command, and stores them in `line`. Returns false if the line is not a job.
+ * cronie allows a '-' before the schedule, and flags such as -n after it. */
 static bool job_parse(struct cron_line *line, const char *text)
 {
 	const char *first = blanks_skip(text), *schedule = first + (*first == '-');

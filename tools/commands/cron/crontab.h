@@ -36,10 +36,11 @@ struct crontab {
 	size_t count;
 };
 
-/* Parses any text. `home` is the user's home folder. The strings in each line are valid until str_release(). */
+/* Parses `text` as a crontab, and stores its lines in `crontab`. Invalid lines are kept, so it never fails. `home` is the
+ * user's home folder. The strings in each line are valid until str_release(). */
 void crontab_parse(struct crontab *crontab, const char *text, const char *home);
 
-/* Writes the lines. The caller checks the stream for errors. */
+/* Writes the crontab's lines to `stream`. The caller checks the stream for errors. */
 void crontab_write(const struct crontab *crontab, FILE *stream);
 
 /* Frees the array of lines. */

@@ -15,7 +15,7 @@
 /* Returns true if `text` has a match. `expression` must be a string literal, since its compiled form is cached by address. */
 bool expression_matches(const char *expression, const char *text);
 
-/* Does the same, and fills in `count` groups. The first is the whole match. */
+/* Like expression_matches(), but also stores the offsets of `count` capture groups. groups[0] is the whole match. */
 bool expression_split(const char *expression, const char *text, regmatch_t *groups, size_t count);
 
 /* Returns the text of a group, or "" if the group has matched nothing. The result is valid until str_release(). */

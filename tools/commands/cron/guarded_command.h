@@ -19,11 +19,11 @@ struct guarded_command {
 	const char *command; /* as the user wrote it */
 };
 
-/* Returns the command line of guard. */
+/* Returns the `lokt guard` command line that replaces the job's command in the crontab. */
 const char *guarded_command_write(const struct guarded_command *guarded);
 
-/* Sets `name` and `command` from such a command line. Its user may have changed the name or the time, and added or removed -q
- * or --shared. Returns false for any other text. */
+/* Parses a command line from guarded_command_write(), and sets `name` and `command` in `guarded`. The user may have changed
+ * the name or the time, and added or removed -q or --shared. Returns false for any other text. */
 bool guarded_command_parse(struct guarded_command *guarded, const char *text);
 
 #endif

@@ -24,7 +24,7 @@
 #define CODE "\\S*\\b(" LANGUAGE ")\\s+-[cer]\\s+(\"[^\"]*\"|'[^']*')"
 #define USER "\\s-u\\s+\\S+"
 
-/* A step that only prepares the job. */
+/* Matches a shell command that only prepares the job, such as cd or export. */
 #define PREPARATION "^\\W*((cd|source|test|sleep|export|if|mkdir|echo|umask|ulimit|set)|[.[])\\s"
 
 /* Words to skip in the search for the program. A variable such as $CMD is not skipped, since one of its arguments, which may be
@@ -36,7 +36,7 @@
 #define SCRIPT "^[[:alnum:]_.-]+\\.(sh|py|php|pl|rb|js|R)$"
 #define SUBCOMMAND "^[a-z][a-z_:.-]*$"
 
-/* The candidates for the readable part of a name, or NULL. */
+/* The job's script and program, which are the candidates for the readable part of its lock name. Either may be NULL. */
 struct name_choice {
 	const char *script, *program;
 };

@@ -25,10 +25,10 @@
 #define SECRET                                                                                     \
 	"(PASS|PWD|SECRET|TOKEN|KEY)\\w*=|^(\\w+=\\S*\\s+)*\\w*(pass|pwd|secret|token|key)\\w*="
 
-/* Bash treats these differently from dash. */
+/* Matches echo and brace expansions, which bash treats differently from dash. */
 #define ECHO_OR_BRACES "\\becho\\b|\\{\\S*(,|\\.\\.)\\S*\\}"
 
-/* One pipe into a program that reads all of its input, so that pipefail reports only true failures. */
+/* Matches a command whose only pipe feeds a program that reads all its input. There pipefail reports only true failures. */
 #define SAFE_PIPE                                                                                  \
 	"^[^|]*\\|\\s*(/[^[:space:]|;'\"]*/"                                                       \
 	")?(gzip|bzip2|xz|zstd|tee|logger)([[:space:]>)][^|;'\"]*)?$"

@@ -94,10 +94,10 @@ int reenter_await(struct mount *mount, const char *flag, struct request *request
 	return err < 0 ? CODE_ERROR : CODE_OK;
 }
 
-/* In a container the holder has another pid than in the status. A process may also have inherited the hold, from a guard
- * that has returned. In both cases its descriptor is the evidence. The lease of --grace has none, so there its
- * guard or its warden must be an ancestor. That evidence counts if LOKT_TOKEN has `named` the hold or, unless `strict` is
- * true, if the process has the holder's start time. */
+/* Returns true if process `pid` has the hold that `holder` describes. A matching pid and start time prove that. But the pid
+ * differs in a container, or if the process inherited the hold from a guard that has returned. The process must then have
+ * the lock open or, since a --grace lease has no descriptor, be a guard or warden of `name`. That evidence counts if
+ * LOKT_TOKEN has `named` the hold or, unless `strict` is true, if the process has the holder's start time. */
 static bool has_hold(int64_t pid, const cJSON *holder, const char *name, bool strict, bool named)
 {
 	const bool coeval = json_int(holder, "pid_start_ns", 0) == process_start_ns(pid);

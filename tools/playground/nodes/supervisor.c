@@ -80,7 +80,7 @@ static bool nodes_claim(void)
 	return true;
 }
 
-/* Carries out the orders. Returns false after a message if a part has crashed. */
+/* Applies the board's orders to this supervisor's nodes. Returns false, after a message, if a node's process has crashed. */
 static bool nodes_step(void)
 {
 	int lock = board_lock(0);

@@ -1,4 +1,5 @@
-/* The steps that all requests about locks share. `what` begins the message of an error, as in "cannot take the lock". */
+/* Helpers for HTTP requests about locks: they check the mount, run a command and send the reply. `what` begins the message
+ * of an error, as in "cannot take the lock". */
 #ifndef TOOLS_PLAYGROUND_WEB_LOCK_ACTION_H
 #define TOOLS_PLAYGROUND_WEB_LOCK_ACTION_H
 
@@ -11,17 +12,18 @@ cJSON *action_status(struct http_request *request, const char *what);
  * survive an election. */
 bool status_is_member(const cJSON *status);
 
-/* Returns false, after replying, unless the mount is in its cluster. */
+/* Returns true if the mount is a member of its cluster. Otherwise replies with an HTTP error and returns false. */
 bool action_is_possible(struct http_request *request, const char *what);
 
 /* Replies that a command could not start, with the errno of job_run(). */
 void action_start_refuse(struct http_request *request, const char *what, int error);
 
-/* Like job_run(), but replies if that fails. */
+/* Runs a command with job_run(), and returns its result. Replies with an HTTP error and returns NULL if the mount is not in
+ * its cluster or the command cannot start. */
 cJSON *action_run(struct http_request *request, const char *what, const char **argv,
 	const char *files, bool wait);
 
-/* Adds a message to a job's description or report, and replies with that. */
+/* Adds the formatted text to the JSON object `job` as "message", and sends that object as the HTTP reply. */
 void action_reply(struct http_request *request, unsigned status, cJSON *job, const char *format,
 	...) __attribute__((format(printf, 4, 5)));
 

@@ -16,7 +16,8 @@
 #include "shell_line.h"
 #include "take_order.h"
 
-/* Writes the path of the entry for the valid `name` in a folder of the mount. Returns its part below the mount. */
+/* Writes MOUNT/FOLDER/NAME and `suffix` to `path`. `name` must be a valid lock name, and is escaped. Returns the part of
+ * `path` that is relative to the mount. */
 static const char *entry_path(struct http_request *request, const char *folder, const char *name,
 	const char *suffix, char path[PATH_MAX])
 {

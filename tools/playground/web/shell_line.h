@@ -9,13 +9,13 @@ enum {
 	LINE_SIZE = 2048
 }; /* room for a line with a name and a reason, even if both are all quotes */
 
-/* Writes `before`, and then the word with the quotes that it needs. */
+/* Writes `before` and then `word` to `line`. Quotes `word` for the shell if necessary. */
 void shell_word_write(FILE *line, const char *before, const char *word);
 
 /* Like shell_word_write(), but appends to the string in `line`. */
 void shell_word_append(char line[LINE_SIZE], const char *before, const char *word);
 
-/* Writes a duration for Lokt, and returns `out`. */
+/* Formats `seconds` in `out` as a Lokt duration, such as "30s" or "1500ms". Returns `out`. */
 const char *duration_word(double seconds, char out[WORD_SIZE]);
 
 #endif

@@ -29,7 +29,8 @@ static bool duration_read(struct http_request *request, const char *key, char wo
 		(field_seconds(request, key, &seconds) && duration_word(seconds, word));
 }
 
-/* Returns false if the member is there, but is no whole number in that range. */
+/* Formats the JSON number `given` in `word`. Returns false if it is not an integer from `min` to `max`. If `given` is NULL,
+ * does nothing and returns true. */
 static bool whole_read(const cJSON *given, int min, int max, char word[WORD_SIZE])
 {
 	if (!given)
@@ -79,8 +80,8 @@ static bool order_read(struct http_request *request, struct take_order *order)
 	(const char **)mempcpy(                                                                    \
 		end, (const char *[]){__VA_ARGS__}, sizeof((const char *[]){__VA_ARGS__}))
 
-/* Writes the arguments, which may point into `script`. A script has only constant text and numbers that were printed here,
- * so no visitor's text reaches the shell's parser. */
+/* Fills `argv` with the `lokt lock` or `lokt guard` command for `order`. An argument may point into `script`. That shell
+ * script has only constant text and numbers that were printed here, so no visitor's text reaches the shell's parser. */
 static void command_write(
 	const char *argv[ARGUMENTS_MAX], char script[LINE_SIZE], const struct take_order *order)
 {

@@ -35,7 +35,8 @@ async function startEverywhere() {
 	await Promise.all(nodes.map((node) => start(node, { every: COOLDOWN_SECONDS }, { 2: 'skipped' })));
 }
 
-/** Sends an order about a node, and shows it as a line for curl. @param {string} action @param {number} node @param {object} body */
+/** Posts a cluster action for `node`, and shows the equivalent curl command in the panel's terminal.
+ * @param {string} action @param {number} node @param {object} body */
 async function order(action, node, body) {
 	const path = `cluster/${action}/${node}`;
 	const origin = cluster ? originOf(cluster.nodes[cluster.node_id]) : location.origin;

@@ -27,7 +27,8 @@ function showResult(entry, { output = '', exit = 0 }, harmless) {
 	else show(entry, '.badge', `exit ${exit}`, exit ? 'bad' : 'good');
 }
 
-/** Shows a job until it ends, or leaves the list. @param {HTMLElement} entry @param {Job} job @param {number|undefined} node @param {Harmless} harmless */
+/** Polls a job and shows its result in the terminal's `entry`, until the job ends or the entry is removed.
+ * @param {HTMLElement} entry @param {Job} job @param {number|undefined} node @param {Harmless} harmless */
 function follow(entry, job, node, harmless) {
 	showResult(entry, job, harmless);
 	if (job.exit === null) setTimeout(ask, FOLLOW_MS);
@@ -44,7 +45,8 @@ function follow(entry, job, node, harmless) {
 	}
 }
 
-/** Adds an action that a node has run or started. @param {HTMLElement} panel @param {Job} job @param {number} [node] @param {Harmless} [harmless] */
+/** Adds an entry to the panel's terminal for a command that a node has run or started.
+ * @param {HTMLElement} panel @param {Job} job @param {number} [node] @param {Harmless} [harmless] */
 export function log(panel, job, node, harmless = {}) {
 	const shell = find(panel, '.terminal ol');
 	const { mount, owner, rest } = partsOf(job.command);
