@@ -25,7 +25,7 @@ limited() {
 serves() {
 	expect_as "$1" 'close OK' "open:rw:$L/own-$1@try,ttl=5s" write:renew close
 	expect_as "$1" 'unlink OK' "open:wr+creat+trunc:$E/own-$1" write:5m "unlink:$E/own-$1"
-	expect_as "$1" 'read EAGAIN' "open:rd+nonblock:$M/audit" seek:end read
+	expect_as "$1" 'read 7 {"seq":' "open:rd+nonblock:$M/audit" read:7
 	expect_as "$1" 'open EAGAIN' "open:rw:$L/held@try"
 	expect_as "$1" 'open ETIMEDOUT' "open:rw:$L/held@timeout=10ms"
 	check "status for $1" as "$1" cat "$M/status.json" "$M/status/held.json" "$M/metrics"

@@ -33,6 +33,10 @@ first_pid() {
 lokt_start
 same "none so far" 0 "$(restarts)"
 
+# This reader starts before any TTL or timeout runs, so that no line arrives between its seek and its read.
+look nonblock "open:rd+nonblock:$M/audit" seek:end:0 read pause read
+tells "$nonblock" '^read EAGAIN'
+
 # Before: every kind of hold, …
 exec 9<>"$L/x@ttl=1h" 8<>"$L/gone@ttl=100ms" 7<>"$L/broken" 6<>"$L/short@ttl=3s"
 x=$(of 9 token)
@@ -80,9 +84,7 @@ stream1=$!
 tail ---disable-inotify -n +1 -f -s 0.05 "$M/audit.jsonl" >"$T/stream2" 2>/dev/null 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
 stream2=$!
 look sleeper "open:rd:$M/audit" seek:end:0 poll:in:60000 read
-look nonblock "open:rd+nonblock:$M/audit" seek:end:0 read pause read
 tells "$sleeper" '^seek'
-tells "$nonblock" '^read'
 
 order="[.waiters[].pid | select(. != $impatient)]" # he has a time of his own
 before=$(status x -c "$order")
@@ -184,7 +186,6 @@ at=$(events '.name == "short" and .event == "stale-break"' | jq .held_ms)
 tells "$sleeper" '^poll .*in'
 tells "$sleeper" '^read .*seq'
 kill -USR1 "$nonblock"
-tells "$nonblock" '^read EAGAIN'
 tells "$nonblock" '^read [0-9]+ .*seq'
 last=$(tail -n 1 "$M/audit.jsonl" | jq .seq)
 wait_until 10 grep -q "^{\"seq\":$last," "$T/stream2" || fail "tail -f does not come so far"
