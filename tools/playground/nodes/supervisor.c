@@ -80,7 +80,8 @@ static bool nodes_claim(void)
 	return true;
 }
 
-/* Applies the board's orders to this supervisor's nodes. Returns false, after a message, if a node's process has crashed. */
+/* Carries out the web servers' orders, such as "kill node 1", on this supervisor's nodes. If a node's process has crashed,
+ * prints a message and returns false. */
 static bool nodes_step(void)
 {
 	int lock = board_lock(0);
