@@ -624,6 +624,21 @@ die() {
 	return 0
 }
 
+# log_settle: after `$CROWD churn` on one host, waits until the log has stopped changing. While the server syncs an older
+# log file, it puts off starting the next file and deleting the oldest. Any later request may then cause both, even a read.
+log_settle() {
+	wait_until 5 eval '! grep -q "\"own-" "$M/status.json"' || fail "the crowd's locks stay held"
+	# The server syncs the whole log before it answers a change of a freeze.
+	echo 1h >"$M/freezes/settle" && rm "$M/freezes/settle" || fail "cannot sync the log"
+	: <"$M/status.json" # if a new file is due, the server starts it before it answers this open
+}
+
+# log_grow PROCESSES TIMES: each process takes and releases a lock TIMES times. Then waits as log_settle does.
+log_grow() {
+	check "the log grows" "$CROWD" churn "$1" "$2" "$L"
+	log_settle
+}
+
 # ---- looking ----
 
 # status NAME FILTER [JQ-OPTION…]: of status/NAME.json, what the filter says.

@@ -16,7 +16,7 @@ same "the holder is known" "$holder" "$(status x .holder.pid)"
 die KILL "$holder"
 same_end "and how it ended" "auto-prune killed 9" \
 	"$(events '.name == "x"' | tail -n 1 | jq -r '"\(.event) \(.reason) \(.signal)"')"
-"$CROWD" churn 1 1000 "$L" >"$T/churn" || fail "$(cat "$T/churn")"
+log_grow 1 1000
 cat "$M/audit.jsonl" >"$T/log"
 verify_chain "$T/log" '*'
 within "bytes of the log" 10000 140000 "$(wc -c <"$T/log")"

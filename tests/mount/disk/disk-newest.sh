@@ -11,10 +11,9 @@ while [ "$(lib_stored | wc -l)" -lt 3 ]; do
 done
 exec 9<>"$L/x"
 token=$(jq .token <&9)
-mapfile -t files < <(lib_stored)
 lokt_kill
 exec 9>&-
-rm "${files[-1]}"
+rm "$(lib_stored | tail -n 1)"
 
 lokt_start audit_max=65536
 check "it is told" happened '.event == "corrupt-break" and .detail == "end-missing"'

@@ -96,11 +96,11 @@ done
 
 # What is synced leaves no gap before it: the history is whole up to there.
 lokt_stop
-options=lease_ttl=1h,audit_max=2M
+options=lease_ttl=1h,audit_max=3M # so that no file is deleted for its age
 lokt_start $options
 "$CROWD" churn 4 400 "$L" >"$T/churn" || fail "$(cat "$T/churn")"
 : >"$M/leases/last"
-cat "$M/audit.jsonl" >"$T/before"
+sed '/"name":"last"/q' "$M/audit.jsonl" >"$T/before" # a checkpoint may follow the lease, and is not synced
 cut
 check "nothing of it is missing" cmp "$T/before" <(head -n "$(wc -l <"$T/before")" "$M/audit.jsonl")
 lokt_stop

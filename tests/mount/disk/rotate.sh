@@ -8,7 +8,7 @@ lokt_start audit_max=$max
 
 # cycles NUMBER: about so many events.
 cycles() {
-	"$CROWD" churn 1 $(($1 / 2)) "$L" >"$T/churn" || fail "$(cat "$T/churn")"
+	log_grow 1 $(($1 / 2))
 }
 
 # A slow reader begins with the first line, and goes on when most is gone.
@@ -23,18 +23,12 @@ cycles 2000
 
 cat "$M/audit.jsonl" >"$T/log"
 verify_chain "$T/log" '*'
-# The last checkpoint follows when the file before it is synced.
-caught_up() {
-	cat "$M/audit.jsonl" >"$T/log" && head=$(jq .log.seq "$M/status.json") &&
-		[ "$(tail -n 1 "$T/log" | jq .seq)" = "$head" ]
-}
-wait_until 5 caught_up
 first=$(head -n 1 "$T/log" | jq .seq)
 last=$(tail -n 1 "$T/log" | jq .seq)
 [ "$last" -gt 2000 ] || fail "only $last events"
 [ "$first" -gt 1 ] || fail "nothing was trimmed"
 within "bytes retained" $((max / 4)) $((max * 2)) "$(wc -c <"$T/log")"
-same "the head in the status" "$last" "${head-}"
+same "the head in the status" "$last" "$(jq .log.seq "$M/status.json")"
 
 # On the disk: every file begins with a checkpoint, and the chain goes on over the files.
 files=0

@@ -7,7 +7,7 @@ need python3
 
 # grow KIB: the log grows by at least so much.
 grow() {
-	"$CROWD" churn 8 $(($1 / 4)) "$L" >"$T/churn" || fail "$(<"$T/churn")"
+	log_grow 8 $(($1 / 4))
 }
 
 # spares_at_most BYTES: of deleted files of the log that the server has open.

@@ -88,7 +88,7 @@ check "opened after it" python3 "$T/copy.py" "${files[@]/#/$M/}"
 # sendfile(2) continues after a file of the log that is lost.
 lokt_stop
 lokt_start audit_max=1M
-"$CROWD" churn 1 800 "$L" >"$T/churn" || fail "$(cat "$T/churn")"
+log_grow 1 800
 lokt_stop
 logs=("$S"/log.*)
 rm "${logs[1]}"

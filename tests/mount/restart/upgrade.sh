@@ -44,6 +44,7 @@ granted "$waiter"
 let_go "$waiter"
 kill -KILL $churn
 wait $churn 2>/dev/null
+log_settle
 
 # A log that the new program cannot read: the old one goes on, and nothing is changed.
 refused_with() {
