@@ -112,14 +112,16 @@ static int copy_write(struct disk *disk, const char *lines, size_t len, bool gap
 	return disk_rotate(disk, lines, len, disk->fd < 0 || disk->state != DISK_WHOLE);
 }
 
-/* Copies the job's next lines, up to a gap. Returns their length. */
+/* Copies the job's next lines, up to a gap. Returns their length. It takes no more than the reserve's margin, since a
+ * full disk may have no file that holds more. */
 static size_t chunk_read(const struct copy_job *job, char data[CHUNK])
 {
 	const uint64_t to = MIN(job->to, seams_next(&job->seams, job->from + 1));
 	const size_t len = MIN(to - job->from, CHUNK);
+	const uint64_t most = MIN(job->disk->keep / CHUNKS, job->disk->reserve.margin);
 
 	backlog_read(job->backlog, job->from, data, len);
-	const char *end = memrchr(data, '\n', MIN(len, job->disk->keep / CHUNKS));
+	const char *end = memrchr(data, '\n', MIN(len, most));
 
 	if (!end)
 		end = memchr(data, '\n', len);
