@@ -282,9 +282,7 @@ has "audit" "$(head -n 1 "$M/audit")" '"seq":1,'
 tail ---disable-inotify -c 0 -f "$M/audit.jsonl" >"$T/tail" &
 follower=$!
 children+=($follower)
-sleep 0.2
-take followed
-wait_for grep -q followed "$T/tail" && pass
+wait_for eval 'take followed && grep -q followed "$T/tail"' && pass # tail skips the lines from before its start
 kill $follower
 wait $follower 2>/dev/null
 # the rule of the chain, for two lines
