@@ -146,7 +146,8 @@ paint 100x30 -- --mode nolock --tile-delay 10ms --chunk-delay 5ms --workers 8 --
 sees BROKEN
 sees '[0-9]+ twice, [1-9][0-9]* out of chain'
 sees 'first at tile [0-9]+'
-sees '╳'
+# Two workers claim the same tile only by chance, so the test sets their counter back.
+wait_until 10 eval 'echo 0 1<>"$T/$name/mosaic.next" && on_screen ╳' || fail "no tile is marked as painted twice: $(screen)"
 refute "no lock to freeze" on_screen 'f freeze'
 press v
 misses '╳'
