@@ -28,6 +28,7 @@ from .table import AIMED, Answer, Loss
 ATTEMPTS = 4  # for a kind of fault that has not proved its cells
 TOGETHER = ["isolate-member", "stall-disk"]  # both last long and must cost nothing
 GAP = 2  # steps before each upgrade from an older release, and after the last
+SPARES = 0.3  # the chance that a restarted server may finish its first second
 ERA = 15  # steps between two reboots
 
 
@@ -52,6 +53,17 @@ class Storm:
     def each(self, act: Callable[[Lane], object]) -> None:
         list(self.pool.map(act, self.lanes))
 
+    def await_closed_orphans(self, over: threading.Event) -> None:
+        """Waits until the server has ended the holds of an earlier mount that no process has, or until `over` is set.
+
+        Each new server keeps those holds for its first second, which lasts longer under load. Restarts without this pause
+        could block their locks for ever. A cluster has no such holds.
+        """
+        while not self.site.lab and not over.wait(0.1):
+            locks = status(self.site.mounts[self.host].path)["locks"]
+            if not any(holder.get("orphan") and not holder.get("kept_by") for lock in locks for holder in lock["holders"]):
+                return
+
     @contextlib.contextmanager
     def failing_servers(self) -> Iterator[None]:
         """Meanwhile servers are killed and upgraded at random moments, since the tables call that safe for all."""
@@ -62,6 +74,8 @@ class Storm:
                 kind = dice.choice(self.harmless)
                 with self.faults.make([kind], dice.choice(list(self.site.mounts))):
                     self.score.count(kind)
+                if dice.random() < SPARES:
+                    self.await_closed_orphans(over)
 
         striker = self.pool.submit(strike)
         try:
