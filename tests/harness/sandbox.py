@@ -3,17 +3,20 @@
 
     sandbox.py landlock FOLDER COMMAND…   it may write only below FOLDER, and to /dev/null
     sandbox.py seccomp CALL COMMAND…      the system call with this number kills it, as under systemd's SystemCallFilter=
+    sandbox.py eperm CALL COMMAND…        that call fails with EPERM, as under SystemCallErrorNumber=EPERM
 
 Exit: that of the command · 77 the kernel lacks the restriction.
 """
 
 import ctypes
+import errno
 import os
 import struct
 import sys
 
 PR_SET_SECCOMP, PR_SET_NO_NEW_PRIVS, SECCOMP_MODE_FILTER = 22, 38, 2
 CREATE_RULESET, ADD_RULE, RESTRICT_SELF, RULE_PATH_BENEATH = 444, 445, 446, 1
+RET_KILL, RET_ERRNO, RET_ALLOW = 0x80000000, 0x50000, 0x7FFF0000
 WRITE_FILE, ALL_WRITES = 0x2, 0x1FF2
 
 libc = ctypes.CDLL(None)
@@ -26,16 +29,19 @@ def landlock(folder):
     return libc.syscall(RESTRICT_SELF, rules, 0)
 
 
-def seccomp(call):
+def seccomp(call, action=RET_KILL):
     load_number, jump_if_equal, answer = 0x20, 0x15, 0x06
-    kill, allow = 0x80000000, 0x7FFF0000
-    steps = [(load_number, 0, 0, 0), (jump_if_equal, 0, 1, int(call)), (answer, 0, 0, kill), (answer, 0, 0, allow)]
+    steps = [(load_number, 0, 0, 0), (jump_if_equal, 0, 1, int(call)), (answer, 0, 0, action), (answer, 0, 0, RET_ALLOW)]
     code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in steps))
     program = struct.pack("HP", len(steps), ctypes.addressof(code))
     return libc.prctl(PR_SET_SECCOMP, ctypes.c_ulong(SECCOMP_MODE_FILTER), program)
 
 
+def eperm(call):
+    return seccomp(call, RET_ERRNO | errno.EPERM)
+
+
 libc.prctl(PR_SET_NO_NEW_PRIVS, *map(ctypes.c_ulong, (1, 0, 0, 0)))
-if {"landlock": landlock, "seccomp": seccomp}[sys.argv[1]](sys.argv[2]) != 0:
+if {"landlock": landlock, "seccomp": seccomp, "eperm": eperm}[sys.argv[1]](sys.argv[2]) != 0:
     sys.exit(77)
 os.execvp(sys.argv[3], sys.argv[3:])
