@@ -2,9 +2,11 @@
 #include "proc_pass.h"
 
 #include <errno.h>
+#include <linux/magic.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/vfs.h>
 
 #include "fs/system/clock.h"
 
@@ -27,6 +29,14 @@ static int32_t namespace_newest_read(int32_t fallback)
 	return pid;
 }
 
+/* Returns false if a container runtime has mounted its own file over this file of /proc. */
+static bool is_from_kernel(const char *path)
+{
+	struct statfs fs;
+
+	return statfs(path, &fs) == 0 && fs.f_type == PROC_SUPER_MAGIC;
+}
+
 /* Returns the last pid that the kernel has given out, or 0 on failure. `threads` gets the machine's number of threads. */
 static int32_t newest_read(int32_t *threads)
 {
@@ -38,8 +48,10 @@ static int32_t newest_read(int32_t *threads)
 	if (fscanf(file, "%*s %*s %*s %*d/%d %d", threads, &pid) != 2)
 		pid = 0;
 	fclose(file);
-	/* Prefer ns_last_pid. In an LXC container, /proc/loadavg comes from lxcfs and shows the host's last pid. */
-	return pid > 0 ? namespace_newest_read(pid) : 0;
+	/* In LXC, lxcfs serves /proc/loadavg with the host's last pid. ns_last_pid is only the fallback, since Sysbox caches it. */
+	if (pid > 0 && !is_from_kernel("/proc/loadavg"))
+		return namespace_newest_read(pid);
+	return pid;
 }
 
 /* Returns the number of forks since the boot, or 0 on failure. */

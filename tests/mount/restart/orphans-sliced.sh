@@ -56,18 +56,28 @@ code 0 declare resized --slots 3
 wait $!
 same "lokt status of an ended job" free "$(jq -r .state shown.json)"
 
-# Each child has ended before the listing gets to it. As in an LXC container, /proc/loadavg has another namespace's last pid.
-if [ -e /proc/sys/kernel/ns_last_pid ]; then
-	echo '0.10 0.10 0.10 1/900 30000' >loadavg
-	check "the stand-in for lxcfs" mount --bind loadavg /proc/loadavg
-fi
+# Each child has ended before the listing gets to it.
 python3 -c 'import os, time
 while not os.path.exists("over"):
     time.sleep(0.002)
     if os.fork(): os._exit(0)' 9<>"$L/forks"
 lokt_stop
-lokt_launch
-expect 'open ETIMEDOUT' "open:rw:$L/forks@timeout=5s"
+
+forks_keep_the_lock() {
+	lokt_launch
+	expect 'open ETIMEDOUT' "open:rw:$L/forks@timeout=5s"
+}
+
+# Sysbox caches ns_last_pid. In LXC, /proc/loadavg has another namespace's last pid.
+if cat /proc/sys/kernel/ns_last_pid >last_pid; then
+	check "the stand-in for Sysbox" mount --bind last_pid /proc/sys/kernel/ns_last_pid
+	forks_keep_the_lock
+	echo '0.10 0.10 0.10 1/900 30000' >loadavg
+	umount -l /proc/sys/kernel/ns_last_pid
+	lokt_stop
+	check "the stand-in for lxcfs" mount --bind loadavg /proc/loadavg
+fi
+forks_keep_the_lock
 : >over
 : >blind
 wait_until 20 state_is forks free || fail "the lock stays without a holder"

@@ -33,11 +33,17 @@ lokt_kill
 die KILL "$other"
 echo 'opendir /proc' >blind
 lokt_start
-last_pid=/proc/sys/kernel/ns_last_pid
-[ -e $last_pid ] || last_pid=/proc/loadavg
-for fault in 'opendir /proc' {readdir,endless}' /proc/.' 'fopen /proc/loadavg' {fopen,wrap}" $last_pid" {fopen,forks}' /proc/stat'; do
+for fault in 'opendir /proc' {readdir,endless}' /proc/.' {fopen,wrap}' /proc/loadavg' {fopen,forks}' /proc/stat'; do
 	unsure "$fault" ended "some processes could not be inspected"
 done
+if [ -e /proc/sys/kernel/ns_last_pid ]; then
+	cat /proc/loadavg >loadavg
+	check "the stand-in for lxcfs" mount --bind loadavg /proc/loadavg
+	for fault in {fopen,wrap}' /proc/sys/kernel/ns_last_pid'; do
+		unsure "$fault" ended "some processes could not be inspected"
+	done
+	umount -l /proc/loadavg
+fi
 unsure 'open /proc/1/stat' ended "its holder cannot be seen" # as with hidepid=
 
 # ---- a socket may have the descriptor on its way ----
