@@ -168,6 +168,9 @@ struct range {
 
 #define DETAIL_MAX 127 /* bytes of a free text for operators */
 
+/* The detail of a RECORD_CORRUPT_BREAK starts with this if a file was damaged, and not the log. */
+#define DETAIL_CONTENTS "contents of "
+
 #define SLOT_LIST_MAX GROUP_MAX
 
 /* The slots of a hold: none, or those that it takes at its first name in ascending order, then those at the next. */

@@ -73,7 +73,7 @@ void files_compare(struct host *host, bool unseen)
 	struct record *record = journal_record(&host->journal, host->fx, RECORD_CORRUPT_BREAK);
 
 	record->count = loss.count;
-	snprintf(record->detail, sizeof(record->detail), "contents of %.100s", loss.path);
+	snprintf(record->detail, sizeof(record->detail), DETAIL_CONTENTS "%.100s", loss.path);
 	message(LOG_WARNING,
 		"the contents of %u file%s in %s are missing or cut, the first of them %s: "
 		"%" PRIu64 " of %" PRIu64 " bytes are left",

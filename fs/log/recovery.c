@@ -40,6 +40,12 @@ static int part_replay(void *context, const struct record *part)
 	return engine_replay(context, part);
 }
 
+static bool reports_log_damage(const struct record *record)
+{
+	return record->kind == RECORD_CORRUPT_BREAK &&
+		strncmp(record->detail, DETAIL_CONTENTS, strlen(DETAIL_CONTENTS)) != 0;
+}
+
 /* What a line says of the daemon that wrote it. */
 static void line_note(struct reading *reading, const struct record *record)
 {
@@ -50,7 +56,7 @@ static void line_note(struct reading *reading, const struct record *record)
 		strcpy(recovery->boot, record->boot);
 		recovery->format = record->format;
 	}
-	if (record->kind == RECORD_CORRUPT_BREAK) /* and no checkpoint came after it */
+	if (reports_log_damage(record)) /* and no checkpoint came after it */
 		recovery->damaged = true;
 	if (record->boot[0])
 		strcpy(reading->boot, record->boot);

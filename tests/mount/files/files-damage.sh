@@ -30,6 +30,21 @@ same "what is there" "123456789 1234 " "$(cat "$F/d/kept") $(cat "$F/d/cut") $(c
 check "it is written again" eval 'echo again >"$F/d/missing"'
 same "what it has then" again "$(cat "$F/d/missing")"
 
+# A kill can come before the log has a file's smaller size. The next upgrade must not take the log for damaged.
+echo 123456789 >"$F/short"
+wait_until 5 happened '.event == "write" and .path == "files/short"' || fail "the size is not logged"
+echo 1 >"$F/short"
+lokt_kill
+lokt_start
+hold holder held
+next=$(jq .log.next_token "$M/status.json")
+check "an upgrade" "$LOKTFS" --upgrade "$M"
+lokt_started
+same "the holder after it" "$holder" "$(status held .holder.pid)"
+same "the next token" "$next" "$(jq .log.next_token "$M/status.json")"
+same "the shortened file" 1 "$(<"$F/short")"
+let_go "$holder"
+
 # The end of the log is damaged: the file that was named there is gone, but its contents are saved.
 tree "$F" >"$T/files"
 echo lost >"$F/d/lost"

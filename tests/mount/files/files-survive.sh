@@ -53,8 +53,6 @@ for n in 1 2 3 4; do
 	read -r _ last < <(tail -n 1 "$T/noted.$n")
 	read -r _ own <"$F/own.$n" || own=$((last + 1)) # the writer was killed after it truncated the file
 	within "the last of writer $n" "$last" $((last + 1)) "$own"
-	# Sizes reach the log late. After lokt_kill, a file that is shorter than its logged size would count as damaged.
-	echo "longer than any line of a writer" >"$F/own.$n"
 done
 
 # Both processes are killed at once, while a folder has every kind of file.
