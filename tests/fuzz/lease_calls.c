@@ -54,6 +54,8 @@ static bool should_succeed(const struct lease_story *story)
 		return false;
 	switch (call->verb) {
 	case LEASE_SHOW: return !spec.outcome;
+	case LEASE_CONFIRM:
+	case LEASE_RENEW_KNOWN:
 	case LEASE_RENEW: return !spec.outcome && story->writable;
 	case LEASE_RELEASE: return story->writable;
 	default: return false;

@@ -70,6 +70,10 @@ void cluster_warn_mount(const struct mount *mount);
  * all commits of other hosts. `names` are the locks that the caller is about to read. Returns 0 or an errno. */
 int cluster_catch_up(const struct mount *mount, const char *names);
 
+/* Returns true if this host cannot sync with etcd. Unlike cluster_catch_up(), it leaves the time limit to the daemon, so a
+ * busy host does not count as cut off. Returns false if the status of `names` cannot be opened. */
+bool cluster_is_cut_off(const struct mount *mount, const char *names);
+
 /* Waits until etcd has committed the end of the hold `token`, whose descriptor the caller has closed. If the status still
  * has that hold or cannot be read, it does what cluster_catch_up() does. Returns 0 or an errno. */
 int cluster_await_release(const struct mount *mount, const char *names, uint64_t token);

@@ -106,10 +106,10 @@ bool lease_find_renew(struct lease *lease, const struct mount *mount, const char
 {
 	char stored[LABEL_ROOM];
 
-	*err = lease_call_renew(mount, names, label, ttl_ms);
+	*err = lease_call_renew_confirmed(mount, names, label, ttl_ms);
 	if (*err == EPERM && lease_respell(stored, mount, names, label)) {
 		label = stored;
-		*err = lease_call_renew(mount, names, label, ttl_ms);
+		*err = lease_call_renew_confirmed(mount, names, label, ttl_ms);
 	}
 	if (*err == EIO) {
 		doubt_say(mount, names, *err);

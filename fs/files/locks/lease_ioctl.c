@@ -13,12 +13,19 @@
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/request.h"
 
+/* Returns the claim of the caller's lease, or 0 if this host knows none. */
+static uint64_t own_lease(const struct daemon *daemon, fuse_req_t req, const struct spec *spec)
+{
+	const uint32_t uid = fuse_req_ctx(req)->uid;
+
+	return engine_own_lease(
+		daemon->host.engine, spec->names, uid, lease_label(daemon, spec, uid));
+}
+
 static void own_lease_show(const struct daemon *daemon, fuse_req_t req, const struct spec *spec)
 {
 	const struct view view = daemon_view(daemon);
-	const uint32_t uid = fuse_req_ctx(req)->uid;
-	const uint64_t id =
-		engine_own_lease(view.engine, spec->names, uid, lease_label(daemon, spec, uid));
+	const uint64_t id = own_lease(daemon, req, spec);
 	struct lease_ioctl reply = {.verb = LEASE_SHOW};
 	struct text line = {0};
 
@@ -33,20 +40,24 @@ static void own_lease_show(const struct daemon *daemon, fuse_req_t req, const st
 	text_finish(&line);
 }
 
+/* A loading server knows no claims yet. It gets here only with a request of the previous server, and renews that by label. */
 static void own_lease_change(struct daemon *daemon, fuse_req_t req, const struct lease_ioctl *call,
 	const struct spec *spec)
 {
-	struct event event = {.name = call->text, .spec = spec};
-	struct asked asked = {.dir = INODE_LEASES, .name = call->text};
+	struct event event = {.name = call->text, .spec = spec, .ttl_ms = spec->ttl_ms};
+	struct asked asked = {.deed = DEED_OPEN, .dir = INODE_LEASES, .name = call->text};
 
-	if (call->verb == LEASE_RENEW) {
-		event.kind = EVENT_LEASE_RENEW;
-		event.ttl_ms = spec->ttl_ms;
-		asked.deed = DEED_OPEN; /* record a refusal as a failed open of the lease's file */
-	} else {
+	if (call->verb == LEASE_RELEASE) {
 		event.kind = EVENT_LEASE_REMOVE;
 		event.outcome = spec->outcome;
 		asked.deed = DEED_REMOVE;
+	} else if (call->verb == LEASE_CONFIRM) {
+		event.kind = EVENT_LEASE_OPEN;
+	} else if (call->verb == LEASE_RENEW_KNOWN && !host_standing(&daemon->host).loading) {
+		event.kind = EVENT_RENEW;
+		event.id = own_lease(daemon, req, spec);
+	} else {
+		event.kind = EVENT_LEASE_RENEW;
 	}
 	request_command(daemon, req, &event, &asked);
 }
@@ -57,7 +68,7 @@ static enum err call_parse(const struct lease_ioctl *call, struct spec *spec)
 
 	if (err != OK)
 		return err;
-	if (call->verb > LEASE_RELEASE ||
+	if (call->verb > LEASE_RENEW_KNOWN ||
 		(spec->outcome != OUTCOME_NONE && call->verb != LEASE_RELEASE))
 		return ERR_INVALID;
 	return OK;

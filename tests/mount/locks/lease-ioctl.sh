@@ -10,7 +10,7 @@ cat >call.py <<'END'
 import errno, fcntl, os, struct, sys
 mount, verb, spec = sys.argv[1:4]
 fd = os.open(mount + "/renew", int(os.environ.get("MODE", os.O_RDWR)))
-call = bytearray(struct.pack("I4096s", ["show", "renew", "release", "unknown"].index(verb), spec.encode()))
+call = bytearray(struct.pack("I4096s", ["show", "renew", "release", "confirm", "known", "unknown"].index(verb), spec.encode()))
 if plan := os.environ.get("CRASH"):
     os.write(os.open("dying", os.O_WRONLY), plan.encode())
 try:
@@ -54,20 +54,27 @@ same "releases" "EPERM OK" "$(call release calls@owner=you) $(call release calls
 same "without a lease" "ENOENT ENOENT ENOENT" "$(call show calls) $(call renew calls) $(call release calls)"
 same "the log" "$(lines files)" "$(lines calls)"
 
+echo 1h >"$M/leases/steps@owner=me"
+same "confirmations" "OK EPERM ENOENT" "$(call confirm steps@owner=me,ttl=1m) $(call confirm steps@owner=you) $(call confirm none)"
+same "the TTL after them" 3600000 "$(status steps .holder.ttl_ms)"
+same "renewals of a known grant" "OK ESTALE" "$(call known steps@owner=me,ttl=2h) $(call known steps@owner=you,ttl=1m)"
+same "the TTL after them" 7200000 "$(status steps .holder.ttl_ms)"
+
 if is_root; then
 	echo 1h >"$M/leases/roots@owner=me"
-	same "another user" "ENOENT EPERM EPERM" "$(others_are "$ada" && for verb in show renew release; do call $verb roots@owner=me; done | xargs)"
+	same "another user" "ENOENT EPERM EPERM EPERM ESTALE" \
+		"$(others_are "$ada" && for verb in show renew release confirm known; do call $verb roots@owner=me; done | xargs)"
 fi
 
 # The server dies after it has read the request, or before its reply.
 for plan in 'q a 00001' 'r b 00001'; do
 	name=${plan// /}
 	echo 1h >"$M/leases/$name"
-	for verb in renew release; do
+	for verb in renew confirm known release; do
 		server=$D
 		same "$verb across '$plan'" OK "$(CRASH=$plan call $verb "$name")"
 		lokt_started
 		[ "$D" != "$server" ] || fail "the server has not crashed"
 	done
-	same "the events across '$plan'" "acquire renew renew release" "$(events ".name == \"$name\"" | command jq -r .event | xargs)"
+	same "the events across '$plan'" "acquire renew renew renew release" "$(events ".name == \"$name\"" | command jq -r .event | xargs)"
 done
