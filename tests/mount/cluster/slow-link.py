@@ -1,4 +1,7 @@
-"""slow-link.py PORT URL BYTES-A-SECOND: a slow link to etcd. Prints "ready", and then the size of each piece that it passes on."""
+"""slow-link.py PORT URL BYTES-A-SECOND: a slow link to etcd. Prints "ready", and then the size of each piece that it passes on.
+
+The link holds back one direction while the file `requests.held` or `replies.held` exists.
+"""
 
 import contextlib
 import os
@@ -12,10 +15,12 @@ PIECE = 8192
 BURST = 0.1  # seconds of lost time that the link makes up for, so that a slow machine does not lower its rate
 
 
-def carry(source: socket.socket, sink: socket.socket) -> None:
+def carry(source: socket.socket, sink: socket.socket, held: str) -> None:
     due = 0.0
     with contextlib.suppress(OSError):
         while data := source.recv(PIECE):
+            while os.path.exists(held):
+                time.sleep(0.02)
             os.write(1, b"%d\n" % len(data))
             now = time.monotonic()
             due = max(due, now - BURST) + len(data) / int(sys.argv[3])
@@ -37,9 +42,9 @@ def main() -> None:
     os.write(1, b"ready\n")
     while True:
         ends = server.accept()[0], socket.create_connection((etcd.hostname, etcd.port or 2379))
-        for source, sink in ends, ends[::-1]:
+        for (source, sink), held in (ends, "requests.held"), (ends[::-1], "replies.held"):
             sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            threading.Thread(target=carry, args=(source, sink), daemon=True).start()
+            threading.Thread(target=carry, args=(source, sink, held), daemon=True).start()
 
 
 main()
