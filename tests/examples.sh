@@ -8,16 +8,17 @@ examples=$lib_tree/examples
 export LOKT_MOUNT=$M T
 lokt_start "$(for_others)"
 
-# ---- what they are: short, of three languages, and each is tried below ----
+# ---- what they are: short, and each is tried below ----
 
-same "the examples" "agents.sh chat-alert.sh cluster.sh cron.sh deploy.sh devices.py gpus.py leader.py playground.sh readers.pl" \
+same "the examples" "agents.sh chat-alert.sh cluster.sh cron.sh deploy.sh devices.py gpus.py leader.py playground.sh readers.pl server.js server.py" \
 	"$(find "$examples" -maxdepth 1 -type f -perm -100 -printf '%f\n' | sort | paste -sd ' ')"
-same "nothing else is there but the README, the alerts and the manifests" 14 "$(find "$examples" -maxdepth 1 | sed 1d | wc -l)"
-for file in "$examples"/*.{sh,py,pl}; do
+same "nothing else is there but server.go, the README, the alerts and the manifests" 17 "$(find "$examples" -maxdepth 1 | sed 1d | wc -l)"
+for file in "$examples"/*.{sh,py,pl,go,js}; do
 	check "the README names $file" grep -qF "| \`${file##*/}\` |" "$examples/README.md"
 	[ "${file##*/}" != cluster.sh ] || continue # it makes its own mounts: see mount/cluster/cluster-example.sh
 	[ "${file##*/}" != playground.sh ] || continue # likewise: see playground/nodes.sh
 	[ "${file##*/}" != chat-alert.sh ] || continue # lokt finds its mount: see mount/install/chat-hook.sh
+	[[ $file != */server.* ]] || continue # see mount/install/server-examples.sh
 	[ "${file##*/}" = devices.py ] || within "lines of $file" 1 29 "$(wc -l <"$file")"
 	grep -qE 'LOKT_MOUNT(", "|:-|[}] // .)/mnt/lokt' "$file" || fail "$file: which mount?"
 	sed -n 2p "$file" | grep -qE '^(# |""")[A-Z]' || fail "$file does not say what it shows"

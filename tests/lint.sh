@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The linters: the layout of C, likely faults in C, a dropped const, likely faults in shell scripts, and names and types in Python.
+# The linters: the layout of C, likely faults in C, a dropped const, likely faults in shell scripts, names and types in Python,
+# and the layout and likely faults of Go.
 #
 #	lint.sh TREE BUILD
 #
@@ -18,7 +19,7 @@ older_python='examples/gpus examples/leader tests/coverage fuzz/seeds harness/ca
 histories/history histories/mount histories/plant histories/process histories/run histories/sight histories/storm histories/wrong
 memory/revival memory/scarce speed/revival'
 
-for linter in clang-format cppcheck shellcheck pyflakes3 mypy; do
+for linter in clang-format cppcheck shellcheck pyflakes3 mypy go gofmt; do
 	command -v $linter >/dev/null || {
 		echo "SKIP: no $linter here"
 		exit 77
@@ -57,7 +58,7 @@ python_types() {
 	all=$(python_files)
 	for folder in $(xargs dirname <<<"$all" | sort -u); do
 		mapfile -t files < <(grep -x "$folder/[^/]*" <<<"$all")
-		path=tests/harness flags=()
+		path=tests/harness:examples flags=()
 		[[ $folder != */file-locks ]] || path+=:tests/mount/files/file-locks
 		[[ $folder != tests* ]] || flags=(--allow-untyped-defs --allow-untyped-calls --no-warn-return-any) # tests need no annotations
 		MYPYPATH=$path mypy --strict "${flags[@]}" --scripts-are-modules --follow-imports=silent --no-error-summary \
@@ -89,4 +90,6 @@ cppcheck --quiet --enable=warning,portability --std=c11 -j 2 -D_GNU_SOURCE -I. -
 scripts | xargs shellcheck || rc=1
 python_files | xargs pyflakes3 || rc=1
 python_types || rc=1
+! gofmt -d examples tests/mount 2>&1 | grep . || rc=1
+GOCACHE=$build/go-cache go vet examples/server.go || rc=1
 exit $rc

@@ -32,6 +32,7 @@ Go() {
 		import ("os"; "runtime")
 		func main() {
 			path := os.Args[1]
+			runtime.LockOSThread()
 			lock, err := $1
 			defer lock.Close()
 			for err == nil { runtime.GC(); os.Stdout.WriteString("step\n"); os.Stdin.Read([]byte{0}); _, err = $2 }

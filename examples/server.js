@@ -1,0 +1,119 @@
+#!/usr/bin/env node
+// A Node server waits for a lock in the queue, and an AbortSignal cancels the wait. Copy all but main().
+// It needs setpriv from util-linux.
+//
+//	server.js NAME
+'use strict';
+const { spawn } = require('node:child_process');
+const { once } = require('node:events');
+const { createInterface } = require('node:readline');
+const { text } = require('node:stream/consumers');
+const { setTimeout: sleep } = require('node:timers/promises');
+
+// Node can neither interrupt an open nor exit during one, so a shell waits for the lock and holds it. The shell ignores
+// the signals that make a server drain. It answers each line of input with the hold's JSON, and exits when the input ends.
+const HOLDER = `trap '' HUP INT QUIT TERM USR1 USR2
+exec 3<"$1" || exit
+while read -r _; do printf '%s\\n' "$(head -n 1 <&3)"; done`;
+
+/**
+ * Waits for the lock at `path`, and holds it until `work` has settled. If the lock is lost, this aborts `lost` and
+ * then rejects. It does not renew a TTL.
+ *
+ * @template T
+ * @param {string} path
+ * @param {AbortSignal} signal cancels the wait, but not the work
+ * @param {(token: number, lost: AbortSignal) => Promise<T>} work gets the fencing token
+ * @returns {Promise<T>}
+ */
+async function withLock(path, signal, work) {
+	const { holder, token } = await acquire(path, signal);
+	const lost = new AbortController();
+	const check = async () => {
+		if ((await holder.token()) === undefined) lost.abort(new Error(`${path}: lost the lock`));
+	};
+	const timer = setInterval(check, 250);
+	try {
+		const result = await work(token, lost.signal);
+		await check();
+		lost.signal.throwIfAborted();
+		return result;
+	} catch (error) {
+		throw lost.signal.reason ?? error;
+	} finally {
+		clearInterval(timer);
+		await holder.close();
+	}
+}
+
+/**
+ * @param {string} path
+ * @param {AbortSignal} signal
+ */
+async function acquire(path, signal) {
+	signal.throwIfAborted();
+	const holder = await startHolder(path);
+	signal.addEventListener('abort', holder.cancel);
+	if (signal.aborted) holder.cancel();
+	const token = await holder.token();
+	signal.removeEventListener('abort', holder.cancel);
+	signal.throwIfAborted();
+	if (token === undefined) throw new Error((await holder.close()).trim() || `${path}: lost the lock`);
+	return { holder, token };
+}
+
+/**
+ * Starts the shell. The kernel kills it if the server dies.
+ *
+ * @param {string} path
+ */
+async function startHolder(path) {
+	const shell = spawn('setpriv', ['--pdeathsig', 'KILL', 'sh', '-c', HOLDER, 'lock', path], { detached: true });
+	await once(shell, 'spawn');
+	const output = createInterface(shell.stdout);
+	const lines = output[Symbol.asyncIterator]();
+	const ended = Promise.all([text(shell.stderr), once(shell, 'exit')]);
+	shell.stdin.on('error', () => {}); // token() reports a dead shell
+	return {
+		/** @returns {Promise<number | undefined>} the token, or undefined if the lock is not held */
+		async token() {
+			shell.stdin.write('\n');
+			try {
+				const hold = JSON.parse((await lines.next()).value);
+				return hold.state === 'held' ? hold.token : undefined;
+			} catch {
+				return undefined;
+			}
+		},
+		/** Leaves the queue, and makes token() return at once. */
+		cancel() {
+			shell.kill('SIGKILL');
+			output.close();
+			shell.stdout.destroy();
+		},
+		/** Releases the lock, and returns the shell's error messages. */
+		async close() {
+			shell.stdin.end();
+			const [errors] = await ended;
+			return errors;
+		},
+	};
+}
+
+module.exports = { withLock };
+
+async function main() {
+	if (process.argv.length !== 3) throw new Error('usage: server.js NAME');
+	const mount = process.env.LOKT_MOUNT ?? '/mnt/lokt';
+	await withLock(`${mount}/locks/${process.argv[2]}@ttl=none`, AbortSignal.timeout(60_000), async (token, lost) => {
+		console.log('working with token', token);
+		await sleep(1000, undefined, { signal: lost });
+	});
+}
+
+if (require.main === module) {
+	main().catch((error) => {
+		console.error(error.message);
+		process.exitCode = 1;
+	});
+}
