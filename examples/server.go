@@ -130,9 +130,17 @@ func readHold(lock *os.File) (token uint64, held bool) {
 		Token uint64
 		State string
 	}
+	conn, err := lock.SyscallConn()
+	if err != nil {
+		return 0, false
+	}
+	// One pread returns the whole line. ReadAt would read again, and could mix two callers' lines.
 	line := make([]byte, 4096)
-	n, _ := lock.ReadAt(line, 0) // After any error but EOF, the line does not parse.
-	err := json.Unmarshal(line[:n], &hold)
+	var size int
+	if conn.Control(func(fd uintptr) { size, err = syscall.Pread(int(fd), line, 0) }) != nil || err != nil {
+		return 0, false
+	}
+	err = json.Unmarshal(line[:size], &hold)
 	return hold.Token, err == nil && hold.State == "held"
 }
 

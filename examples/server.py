@@ -48,6 +48,13 @@ async def with_lock(path: str, work: Callable[[int], Awaitable[T]]) -> T:
             raise OSError(errno.ESTALE, "lost the lock", path)
 
 
+def _running_future() -> Future[T]:
+    """Returns a future that a cancelled task cannot cancel."""
+    future: Future[T] = Future()
+    future.set_running_or_notify_cancel()
+    return future
+
+
 class _Holder(threading.Thread):
     """Makes all calls to the mount for one lock, so that they block neither the loop nor its pool."""
 
@@ -55,11 +62,9 @@ class _Holder(threading.Thread):
         super().__init__(daemon=True)
         self.path = path
         self.finished = threading.Event()  # the task no longer needs the lock
-        self.granted: Future[int] = Future()
-        self.lost: Future[None] = Future()
-        self.closed: Future[None] = Future()
-        for future in self.granted, self.lost, self.closed:
-            future.set_running_or_notify_cancel()  # a cancelled task must not cancel these
+        self.granted: Future[int] = _running_future()
+        self.lost: Future[None] = _running_future()
+        self.closed: Future[None] = _running_future()
 
     def abandon(self) -> None:
         """Leaves the queue. The signal is repeated, since the first may come before the open."""

@@ -4,6 +4,7 @@ const { withLock } = require('../../../../examples/server.js');
 
 const path = process.argv[2];
 const cancel = new AbortController();
+require('node:events').setMaxListeners(0, cancel.signal); // all waits share it
 let finish;
 const finished = new Promise((resolve) => (finish = resolve));
 
