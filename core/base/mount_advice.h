@@ -1,4 +1,4 @@
-/* Defines the advice that loktfs and `lokt doctor` print when a user is not allowed to mount or unmount. */
+/* Defines the advice that loktfs and lokt print about mounting, unmounting and the mount point. */
 #ifndef CORE_MOUNT_ADVICE_H
 #define CORE_MOUNT_ADVICE_H
 
@@ -25,5 +25,11 @@
 #define ADVICE_PROFILE                                                                             \
 	"mount below your home, /mnt, /media, /tmp or /run/user/UID, or allow the folder in "      \
 	"/etc/apparmor.d/local/fusermount3"
+
+/* Names the section that says how to keep programs from locking below the mount. */
+#define ADVICE_LOCK_FILES "see \"A program's own lock file\" in lokt-guide(7)"
+
+/* Ends a warning about a mount that hides a directory `run` or `locks`. */
+#define ADVICE_OVERLAP "jobs may have overlapped; " ADVICE_LOCK_FILES
 
 #endif

@@ -4,7 +4,9 @@
 #include <dirent.h>
 #include <string.h>
 #include <syslog.h>
+#include <unistd.h>
 
+#include "core/base/mount_advice.h"
 #include "fs/store/state_file.h"
 #include "fs/system/fuser.h"
 #include "fs/system/message.h"
@@ -26,22 +28,25 @@ void hidden_warn(int dir, const char *mountpoint)
 {
 	char device[32], names[SAMPLE_TEXT], users[SAMPLE_TEXT];
 	struct sample files = {0}, processes = {0};
+	const char *overlap = "";
 
 	names_find(dir, &files);
 	if (files.count == 0)
 		return;
+	if (faccessat(dir, "run", F_OK, 0) == 0 || faccessat(dir, "locks", F_OK, 0) == 0)
+		overlap = "; " ADVICE_OVERLAP;
 	fuser_device(dir, device);
 	fuser_find(&(struct fuser){.device = device, .below = mountpoint}, &processes);
 	sample_spell(&files, names);
 	sample_spell(&processes, users);
 	if (processes.count > 0)
 		message(LOG_WARNING,
-			"%s was not empty: the mount hides %s, with files open in %s; locks taken "
-			"there do not count, so restart these processes",
-			mountpoint, names, users);
+			"%s was not empty: the mount hides %s, with files open in %s; "
+			"locks taken there do not count, so restart these processes%s",
+			mountpoint, names, users, overlap);
 	else
 		message(LOG_WARNING,
-			"%s was not empty: the mount hides %s; start jobs that use locks only "
-			"after mounting",
-			mountpoint, names);
+			"%s was not empty: the mount hides %s; "
+			"start jobs that use locks only after mounting%s",
+			mountpoint, names, overlap);
 }

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -20,8 +21,16 @@
 #define HELPER "fusermount3"
 #define SAID_TEXT 1024
 
+static bool is_immutable(const char *path)
+{
+	struct statx st;
+
+	return statx(AT_FDCWD, path, AT_STATX_DONT_SYNC, 0, &st) == 0 &&
+		(st.stx_attributes & STATX_ATTR_IMMUTABLE);
+}
+
 /* Returns what to do after a mount has failed for that reason. mount(2) gives EACCES where AppArmor denies it. */
-static const char *failure_advise(const char *reason)
+static const char *failure_advise(const char *mountpoint, const char *reason)
 {
 	const int device = open("/dev/fuse", O_RDWR | O_CLOEXEC);
 
@@ -34,6 +43,8 @@ static const char *failure_advise(const char *reason)
 		return ADVICE_DEVICE;
 	if (geteuid() != 0 && prctl(PR_GET_NO_NEW_PRIVS, 0, 0, 0, 0) == 1)
 		return "no_new_privs is set, so " HELPER " has no rights; " ADVICE_PRIVILEGES;
+	if (geteuid() != 0 && is_immutable(mountpoint))
+		return "the directory is immutable; mount as root, or run sudo chattr -i on it";
 	if (strstr(reason, HELPER ": mount failed: Permission denied"))
 		return "on NFS with root_squash, chmod o+x that folder and its parent; "
 		       "if AppArmor confines " HELPER ", " ADVICE_PROFILE;
@@ -91,7 +102,7 @@ int mount_open(const struct options *options, char identity[MOUNT_TEXT])
 		if (!*reason)
 			reason = libfuse_error();
 		message(LOG_ERR, "cannot mount at %s: %s; %s", options->mountpoint, reason,
-			failure_advise(reason));
+			failure_advise(options->mountpoint, reason));
 		return -1;
 	}
 	if (*said)

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/args.h"
+#include "core/base/mount_advice.h"
 #include "core/base/path.h"
 #include "base/json.h"
 #include "mounts.h"
@@ -168,7 +169,8 @@ static int path_refuse(const char *text)
 		hint = "; give the name alone: ";
 		name = meant.name;
 	} else if (kind == TARGET_FOREIGN) {
-		hint = "; give the name that its jobs use, or move the file to run/";
+		hint = "; give the name that its jobs use, or move the file to "
+		       "run/: " ADVICE_LOCK_FILES;
 	}
 	say("'%s' is not a name, nor a file in run/ or files/ of a lokt mount%s%s", text, hint,
 		name);

@@ -21,6 +21,7 @@
 #include "client/mount.h"
 #include "client/name.h"
 #include "base/output.h"
+#include "core/base/mount_advice.h"
 #include "core/base/duration.h"
 #include "core/base/err.h"
 #include "explain/leases.h"
@@ -318,7 +319,8 @@ int lock_main(int argc, char **argv)
 		lease_host_warn(&wish.mount, &lease, wish.label, "renewed");
 	if (wish.descriptor && !wish.quiet)
 		say("leased the name '%s', not a descriptor: all scripts share it, and it outlasts "
-		    "this one; for a descriptor keep flock, and open a file in run/ of the mount",
+		    "this one; for a descriptor keep flock, and open a file in run/ of the "
+		    "mount: " ADVICE_LOCK_FILES,
 			wish.request.names);
 	lock_report(&wish, &lease);
 	return CODE_OK;

@@ -14,7 +14,7 @@ int name_main(int argc, char **argv)
 	struct args args = {.command = "name",
 		.synopsis = "TEXT",
 		EXAMPLE("run one build of each branch at a time.",
-			"lokt guard \"$(lokt name \"$BRANCH\")\" -- ./build.sh"),
+			"lokt guard \"$(lokt name \"${BRANCH:?}\")\" -- ./build.sh"),
 		.about = "Prints a valid name for TEXT, and needs no mount. A valid name stays as "
 			 "it is.\n"
 			 "Any other text gets its letters and a short hash.\n",

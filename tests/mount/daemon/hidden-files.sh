@@ -19,12 +19,12 @@ lokt_start
 grep -qF "loktfs: $M was not empty: the mount hides locks, with files open in pid $early (" "$T/daemon.log" ||
 	fail "it does not name the early job: $(<"$T/daemon.log")"
 exec 9>"$L/late"
-doctor 1 "fail +hidden .*: pid $early \(.* — restart them"
+doctor 1 "fail +hidden .*: pid $early \(.* — restart them.*jobs may have overlapped"
 refute "a job in the mount is named" grep -q "pid $$ " "$T/out"
 exec 9>&-
 die KILL "$early"
 if [ "$(id -u)" = 0 ]; then
-	doctor 0 'warn +hidden .*: locks — '
+	doctor 0 'warn +hidden .*: locks — jobs may have overlapped.*own lock file'
 else
 	doctor 0 'ok +hidden +no process of yours'
 fi
@@ -33,9 +33,18 @@ lokt_stop
 : >"$T/daemon.log" # the files alone
 lokt_start
 grep -qF "$M was not empty: the mount hides locks; start jobs" "$T/daemon.log" || fail "it says: $(<"$T/daemon.log")"
+section=$(sed -n 's/.*jobs may have overlapped; see "\(.*\)" in lokt-guide(7)$/\1/p' "$T/daemon.log")
+check "the section that it names" "$MANUAL" text README "${section:?}"
 lokt_stop
 
-rm -r "$L"
+mv "$L" "$M/other"
+: >"$T/daemon.log"
+lokt_start
+doctor 0 '(ok|warn) +hidden '
+refute "another file counts as an overlap" grep overlapped "$T/daemon.log" "$T/out"
+lokt_stop
+
+rm -r "$M/other"
 : >"$T/daemon.log"
 lokt_start
 refute "it warns of an empty directory" grep -q 'not empty' "$T/daemon.log"

@@ -15,6 +15,7 @@
 
 #include "base/output.h"
 #include "base/processes.h"
+#include "core/base/mount_advice.h"
 #include "probe.h"
 
 /* What is looked at. */
@@ -108,6 +109,16 @@ static char *files_list(const void *below)
 	return strdup(names);
 }
 
+/* For probe_run(): returns "" if the mount hides `run` or `locks`, and otherwise NULL. */
+static char *lock_directories_find(const void *below)
+{
+	const int dir = below_open(below);
+
+	if (faccessat(dir, "run", F_OK, 0) == 0 || faccessat(dir, "locks", F_OK, 0) == 0)
+		return strdup("");
+	return NULL;
+}
+
 void hidden_check(struct doctor *doctor)
 {
 	struct below below = {.root = doctor->mount.root};
@@ -121,12 +132,17 @@ void hidden_check(struct doctor *doctor)
 	if (statx(AT_FDCWD, below.parent, AT_STATX_DONT_SYNC, 0, &below.parent_st) != 0)
 		return;
 	char *files = probe_run(files_list, &below);
+	char *locks = files && *files ? probe_run(lock_directories_find, &below) : NULL;
 
 	if (processes_find(&below, processes, sizeof(processes)) > 0)
 		doctor_add(doctor, LEVEL_FAIL, "hidden",
-			"restart them; locks that they took there have no effect",
+			"restart them; locks that they took there have no effect, "
+			"so " ADVICE_OVERLAP,
 			"processes have files open below the mount, from before it was there: %s",
 			processes);
+	else if (locks)
+		doctor_add(doctor, LEVEL_WARN, "hidden", ADVICE_OVERLAP,
+			"the mount hides files that were there before: %s", files);
 	else if (files && *files)
 		doctor_add(doctor, LEVEL_WARN, "hidden",
 			"start jobs after the mount; to remove the files, unmount first",
@@ -134,5 +150,6 @@ void hidden_check(struct doctor *doctor)
 	else
 		doctor_add(doctor, LEVEL_OK, "hidden", "", "no %s below the mount",
 			files ? "files are" : "process of yours has files open");
+	free(locks);
 	free(files);
 }

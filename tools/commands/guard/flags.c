@@ -13,6 +13,7 @@
 #include "commands/acquire.h"
 #include "commands/overdue.h"
 #include "commands/reason.h"
+#include "core/base/mount_advice.h"
 #include "core/base/duration.h"
 #include "core/base/err.h"
 #include "grace.h"
@@ -131,7 +132,7 @@ static int command_choose(struct guard *guard, const struct args *args)
 	if (!guard->duty.argv && name_is_descriptor(args->operands[0]))
 		return args_refuse(args,
 			"it locks no descriptor; keep flock for %s, and open a file in run/ of the "
-			"mount",
+			"mount: " ADVICE_LOCK_FILES,
 			args->operands[0]);
 	if (!guard->duty.argv || !guard->duty.argv[0])
 		return args_refuse(args, "missing COMMAND; it follows --");
