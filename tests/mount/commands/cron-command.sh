@@ -46,7 +46,10 @@ becomes '@daily dump | gzip >db.gz' "@daily guard dump 30h -- /bin/bash -o pipef
 becomes '@daily test -x job && curl https://a/b.php' "@daily guard curl 30h -c 'test -x job && curl https://a/b.php'"
 becomes '@daily $REDIS -a hunter2 save' "@daily guard REDIS 30h -c '\$REDIS -a hunter2 save'"
 becomes '@daily python3 -c "login(hunter2)"' "@daily guard job 30h -c 'python3 -c \"login(hunter2)\"'"
-becomes '* * * * * sleep 9; php artisan tick' "* * * * * guard artisan-tick --shared 2h -c 'sleep 9; php artisan tick'"
+becomes '1,31 * * * * job' "1,31 * * * * guard job 90m -c 'job'"
+becomes '1,32 * * * * job' "1,32 * * * * guard job 3h -c 'job'"
+becomes '*/5 0-23 * * * job' "*/5 0-23 * * * guard job 2h -c 'job'"
+becomes '* * * * * sleep 9; php artisan tick' "* * * * * guard artisan-tick --shared 61m -c 'sleep 9; php artisan tick'"
 told "line 4 may still overlap"
 told "line 4 has a ';'"
 

@@ -96,11 +96,13 @@ def longest_gap(starts):
 
 
 def flags_for(calendars):
-    """Returns the flags of a job whose lines have these starts."""
-    starts = sum(int.from_bytes(calendar, "big") for calendar in calendars).to_bytes(len(DAYS) * DAY, "big")
+    """Returns the flags of a job. `calendars` maps the schedule of each of its lines to its starts."""
+    starts = sum(int.from_bytes(calendar, "big") for calendar in calendars.values()).to_bytes(len(DAYS) * DAY, "big")
     gap = longest_gap(starts)
     hours = math.ceil((gap + min(max(gap / 4, 90), DAY)) / 60)
     shared = "--shared " if b"\2" in starts or b"\1\1" in starts else ""
+    if gap <= 30 and all(text.split()[1][0] == "*" for text in calendars):
+        return f"--close {shared}--overdue-after {gap + 60}m "
     return f"--close {shared}--overdue-after " + (f"{hours}h " if hours < 7 * 24 else f"{math.ceil(hours / 24)}d ")
 
 
@@ -109,7 +111,7 @@ def check_gaps():
     for job in range(LINES // 2):
         schedules = dict(random_schedule() for _ in range(random.choice([1, 1, 2])))
         fitting = {text: starts for text, starts in schedules.items() if longest_gap(starts) <= 399 * DAY}
-        flags = flags_for(fitting.values()) if fitting else None
+        flags = flags_for(fitting) if fitting else None
         wanted.update({f"{text} job {job}": flags if text in fitting else None for text in schedules})
     for (old, flags), new in zip(wanted.items(), convert(wanted)):
         assert flags in new if flags else new == old, f"wanted {flags}: {new}"
