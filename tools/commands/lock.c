@@ -25,6 +25,7 @@
 #include "core/base/duration.h"
 #include "core/base/err.h"
 #include "explain/leases.h"
+#include "explain/near.h"
 #include "explain/refusal.h"
 #include "client/request.h"
 #include "client/target.h"
@@ -299,6 +300,8 @@ int lock_main(int argc, char **argv)
 		return code;
 	if (wish.request.reenter)
 		lease_respell(wish.label, &wish.mount, wish.request.names, wish.label);
+	if (!wish.quiet)
+		cron_namesakes_say(&wish.mount, wish.request.names);
 	const int64_t asked = monotonic_ms();
 
 	overdue_prepare(&wish.mount, &wish.request, true, wish.quiet);

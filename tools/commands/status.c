@@ -222,8 +222,10 @@ int status_main(int argc, char **argv)
 	if (json)
 		cluster_warn_mount(&target.mount);
 	err = json ? mount_status_copy(&target.mount, name) : status_print(&target);
-	if (name && !err)
+	if (name && !err) {
 		near_say(&target.mount, name);
+		cron_namesakes_say(&target.mount, name);
+	}
 	return err ? refusal_say(&target.mount, DEED_READ, name ? name : "status", err, 0)
 		   : output_end(CODE_OK);
 }

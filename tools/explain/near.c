@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <dirent.h>
+#include <fnmatch.h>
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,13 +12,17 @@
 
 #include "base/json.h"
 #include "base/output.h"
+#include "base/str.h"
 #include "client/freeze.h"
 #include "client/mount.h"
 #include "client/name.h"
+#include "client/records.h"
 #include "core/base/word.h"
 
 #define SOURCE_NAMES 2048
 #define TYPOS_MAX 2
+#define NAMESAKES_MAX 3
+#define CRON_HASH "-[0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f]"
 
 struct search {
 	const char *typed, *nearest;
@@ -163,4 +168,40 @@ void near_say(const struct mount *mount, const char *name)
 
 	known_near_say(&known, mount, name);
 	known_finish(&known);
+}
+
+/* Returns true if `job` is `name` plus the suffix of lokt cron. A subcommand may precede the hash, and a host may follow it. */
+static bool is_cron_namesake(const char *job, const char *name)
+{
+	const size_t len = strlen(name);
+
+	if (strncmp(job, name, len) != 0 || job[len] != '-')
+		return false;
+	return fnmatch("*" CRON_HASH, job + len, 0) == 0 ||
+		fnmatch("*" CRON_HASH "-*", job + len, 0) == 0;
+}
+
+void cron_namesakes_say(const struct mount *mount, const char *name)
+{
+	if (!hints_are_wanted() || !is_plain(name))
+		return;
+	cJSON *records = records_read(mount, NULL);
+	const char *jobs = "", *previous = "";
+	int count = 0;
+
+	json_each(record, records, "jobs") {
+		const char *job = json_text(record, "name");
+
+		if (!json_object(record, "watch") || !is_cron_namesake(job, name) ||
+			strcmp(job, previous) == 0)
+			continue;
+		if (count++ < NAMESAKES_MAX)
+			jobs = str_join(", ", jobs, job);
+		previous = job;
+	}
+	if (count > 0)
+		say("%s is not the lock of the job%s %s%s; give a job's full name", name,
+			str_plural(count), jobs,
+			str_if(count > NAMESAKES_MAX, " and %d more", count - NAMESAKES_MAX));
+	cJSON_Delete(records);
 }

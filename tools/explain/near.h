@@ -31,4 +31,8 @@ void known_near_say(struct known *known, const struct mount *mount, const char *
  * names, use known_near_say(), which lists those folders only once. */
 void near_say(const struct mount *mount, const char *name);
 
+/* If standard error is a terminal, names up to three jobs of lokt cron that the user may have meant, such as billing-dcb118
+ * for billing. */
+void cron_namesakes_say(const struct mount *mount, const char *name);
+
 #endif

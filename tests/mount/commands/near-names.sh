@@ -45,3 +45,18 @@ notes 0 "" freeze backups 1m
 notes 3 "" last plain --owner nobody
 notes 0 "" freeze @all 1m
 notes 0 backup status bakcup
+
+# ---- the short name of converted cron jobs ----
+code 0 unfreeze @all
+for job in billing-{dcb118,run-00aa11,dcb118-web1,ffffff,daily} billings-123456; do
+	code 0 guard $job --overdue-after 1h -- true
+done
+code 0 guard billing-000000 -- true
+hint="billing is not the lock of the jobs billing-dcb118, billing-dcb118-web1, billing-ffffff and 1 more;"
+for line in "why billing" "status billing" "lock billing --reenter" "freeze billing 1h"; do
+	check "$line on a terminal" script -qec "$LOKT $line >out" err </dev/null
+	check "the hint of $line in: $(<err)" grep -F "$hint" err
+	# shellcheck disable=SC2086 # words
+	code 0 $line
+	refute "a script gets the hint of $line" grep billing- out said
+done
