@@ -25,7 +25,7 @@ from pathlib import Path
 TRIES = 3000 * int(os.environ.get("LOKT_TEST_PATIENCE", "3"))  # of 20 ms each
 JOB = re.compile(r"(?<![^\s'])(?:\./|/\S*srv/)[a-z.]+")
 STAND_IN = '#!/bin/sh\necho "$0" >>"$RAN"\n[ -z "$GATE" ] || read -r _ <"$GATE"\n'
-INTERPRETERS = {"sh": "bash -c", "crontab": "sh -c", "python": "python3 -c", "js": "node -e"}
+INTERPRETERS = {"sh": "bash -c", "bash": "bash -c", "crontab": "sh -c", "python": "python3 -c", "js": "node -e"}
 MASKS = [
     (r"pid \d+", "pid N"),
     (r"--token \d+", "--token N"),
@@ -171,7 +171,7 @@ def steps(language, text):
         return [(part.splitlines()[0], part.splitlines()[1:]) for part in re.split(r"(?m)^\$ ", text)[1:]]
     if language == "crontab":
         variables = "".join(f"export {line}; " for line in text.splitlines() if line[0].isalpha())
-        return [(variables + line.split(None, 5)[5], []) for line in text.splitlines() if not line[0].isalpha()]
+        return [(variables + line.split(None, 5)[5], []) for line in text.splitlines() if line[0] in "*0123456789"]
     if language == "ini":  # a unit needs a booted system
         return []
     if language != "sh":

@@ -28,6 +28,8 @@ stays() {
 	convert "${@:2}"
 	same "a line that must stay" "${*: -1}" "$new"
 	check "the note for $new: $(<said)" grep -q "line $(($# + 2)) is unchanged: .*$1" said
+	section=$(sed -n 's/.*; see "\(.*\)" in lokt-jobs(7)$/\1/p' said)
+	[ -z "$section" ] || check "the section $section" "$MANUAL" text lokt-jobs.7 "$section"
 }
 
 names() {
@@ -51,6 +53,7 @@ becomes '1,32 * * * * job' "1,32 * * * * guard job 3h -c 'job'"
 becomes '*/5 0-23 * * * job' "*/5 0-23 * * * guard job 2h -c 'job'"
 becomes '* * * * * sleep 9; php artisan tick' "* * * * * guard artisan-tick --shared 61m -c 'sleep 9; php artisan tick'"
 told "line 4 may still overlap"
+told "a job with --shared may overlap"
 told "line 4 has a ';'"
 
 convert '@reboot lokt mount' A=1 '0 3 * * * job' A=2 '0 9 * * * job' A=1 '0 15 * * * job'
@@ -62,7 +65,7 @@ same "names after a plain line is added" 3 "$(names)"
 told "line 11 may overlap another line"
 
 stays 'byte order mark' $'\xef\xbb\xbf@daily job'
-stays 'inside the quotes' '@daily lokt guard a -- cd b && job'
+stays 'guard already' '@daily lokt guard a -- cd b && job'
 stays 'at boot' '@reboot job'
 stays 'cannot be read' '5/10 * * * * job'
 stays 'never starts' '0 0 30 2 * job'
@@ -71,6 +74,16 @@ stays "user's name" '@daily root job'
 stays SHELL SHELL=/bin/fish '@daily job'
 stays '|' SHELL=/bin/zsh '@daily job | gzip'
 stays 'too long' "@daily job $(printf 'x%.0s' {1..950})"
+stays Ansible '#Ansible: backup' '@daily job'
+stays Puppet '# Puppet Name: backup' A=1 '@daily job'
+stays Ansible '# Ansible managed' '# backups' '@daily job'
+convert '#Ansible: a' '@daily a' '@daily b' '#Ansible: c' '#@daily c' '@daily d' '# '{BEGIN,END}' ANSIBLE MANAGED BLOCK' '@daily e'
+same "the jobs after managed ones" 3 "$(names)"
+stays 'log cannot' '@daily job >>none/log 2>&1'
+stays 'log cannot' '@daily job 2>>~/bin'
+stays 'log cannot' "LOGS=$T/none" '@daily job >>$LOGS/log 2>&1'
+convert "LOGS=$T/none" "LOGS=$T" '@daily job >>$LOGS/log 2>&1' '@daily job >>/home/$LOGNAME/log 2>&1'
+same "jobs whose logs have variables" 2 "$(names)"
 echo 'pgrep -f alone' | tee 'my jobs/alone' | install /dev/stdin bin/alone
 while IFS=: read -r note command; do
 	stays "$note" "@daily $command"
@@ -120,10 +133,26 @@ undo() {
 	lokt cron --undo <<<"@daily /bin/lokt guard mine $1" 2>said
 }
 same "harmless edits" "@daily job" "$(undo "-q --try --close --overdue-after 2d --shared -c 'job' -q")"
+same "an added --max-time" "@daily job" "$(undo "--try --close --max-time 1h30m --overdue-after 2d -c 'job'")"
 for edit in "--every 1h -c 'job'" "-c 'job' --every 1h" "-c 'a; b' && ping" "-c 'a; b' >>log 2>&1"; do
 	same "$edit" "@daily /bin/lokt guard mine --try --close $edit" "$(undo "--try --close $edit")"
 	told "line 1 is unchanged"
 done
+
+# reviewed NOTE SCHEDULE TIME…: these converted lines of one job stay, and get this note or none.
+reviewed() {
+	{ echo "LOKT_MOUNT=$M" && printf "%s /bin/lokt guard mine --try --close --overdue-after %s -c 'job'\n" "${@:2}"; } >old
+	lokt cron old >new 2>said
+	check "converted lines stay" cmp old new
+	same "the note for ${*:2}" "$1" "$(sed -n 's/^lokt: line .*its schedule \([^;]*\);.*/\1/p; /^lokt: line/p' said)"
+}
+reviewed '' @daily 25h
+reviewed '' @daily 5d
+reviewed '' '*/5 * * * *' 2h
+reviewed '' '0 6 * * 1-4' 26h '0 6 * * 5' 74h
+reviewed 'needs --overdue-after 30h' @daily 1d
+reviewed 'needs --overdue-after 90h' '0 6 * * 1-4' 26h '0 6 * * 5' 30h
+reviewed 'needs only --overdue-after 30h' @daily 121h
 
 # ---- errors ----
 printf '%s\n' "LOKT_MOUNT=$M" '@daily a' "LOKT_MOUNT=$T/none" '@daily b' >lost

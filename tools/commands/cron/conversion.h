@@ -5,8 +5,9 @@
 
 struct crontab;
 
-/* Prints the crontab with its jobs guarded. It prints it unchanged, and fails, if cron could not start guard or would find no mount. */
-int crontab_convert(struct crontab *crontab);
+/* Prints the crontab with its jobs guarded. `lokt` is the result of cron_lokt_path(). It prints the crontab unchanged, and
+ * fails, if `lokt` is NULL or the jobs would find no mount. */
+int crontab_convert(struct crontab *crontab, const char *lokt);
 
 /* Prints the crontab with the original command in each converted line. It needs no mount. */
 int crontab_undo(struct crontab *crontab);

@@ -36,6 +36,22 @@ const char *cron_lokt_path(void)
 	return NULL;
 }
 
+const char *cron_path_resolve(const char *word, const struct cron_variables *variables)
+{
+	regmatch_t groups[2];
+
+	if (expression_split("^(~|\\$HOME|\\$\\{HOME\\})/", word, groups, 1))
+		return str("%s/%s", variables->home, word + groups[0].rm_eo);
+	if (expression_split("^\\$\\{?(\\w+)\\}?", word, groups, 2)) {
+		const char *value =
+			cron_variable_find(variables, expression_group(word, groups[1]));
+
+		if (value)
+			word = str("%s%s", value, word + groups[0].rm_eo);
+	}
+	return *word == '/' ? word : str("%s/%s", variables->home, word);
+}
+
 /* A relative LOKT_MOUNT is resolved against HOME, where cron starts the job. */
 const char *cron_mount_named(const struct cron_variables *variables)
 {

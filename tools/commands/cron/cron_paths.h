@@ -1,4 +1,4 @@
-/* Finds lokt and the mount as a cron job would. Such a job has none of the caller's variables. */
+/* Finds lokt, files and the mount as a cron job would. Such a job has none of the caller's variables. */
 #ifndef TOOLS_CRON_PATHS_H
 #define TOOLS_CRON_PATHS_H
 
@@ -9,6 +9,10 @@ struct mount;
 /* Returns the absolute path by which this program was started. Links stay unresolved, since an upgrade may change their target.
  * Returns NULL, after a message, if a crontab cannot have that path. */
 const char *cron_lokt_path(void);
+
+/* Returns the absolute path that a word of a job's command means. It expands a leading ~, $HOME or variable of the crontab,
+ * and leaves other variables in place. A relative path starts at HOME, where cron starts the job. */
+const char *cron_path_resolve(const char *word, const struct cron_variables *variables);
 
 /* Returns the crontab's LOKT_MOUNT as an absolute path, or "". */
 const char *cron_mount_named(const struct cron_variables *variables);

@@ -4,6 +4,10 @@
 
 #include <stdbool.h>
 
+/* These end a note. A note gives a step only if that step is always safe, and otherwise names the section with its conditions. */
+#define SEE_JOBS(section) "; see \"" section "\" in lokt-jobs(7)"
+#define SEE_NOTES SEE_JOBS("LINES WITH A NOTE")
+
 struct cron_line;
 struct guarded_command;
 struct mount;
@@ -15,7 +19,7 @@ struct cron_candidate {
 	const struct mount *mount;
 };
 
-/* Returns a note that says why the line must stay unchanged and what to do, or NULL. Call it first with only `line` set. Call
+/* Returns a note that says why the line must stay unchanged, or NULL. Call it first with only `line` set. Call
  * it again with all members once the job has a name, to check the guarded command's length and the mount's declarations. */
 const char *objection_find(const struct cron_candidate *candidate);
 

@@ -1,0 +1,11 @@
+/* Checks that the --overdue-after of lines that are converted already still fits their schedules. */
+#ifndef TOOLS_WATCH_REVIEW_H
+#define TOOLS_WATCH_REVIEW_H
+
+struct crontab;
+
+/* Prints a note for each converted job whose time is too short or far too long. Lines with the same lock name are one job, and
+ * their largest time counts. */
+void watches_review(const struct crontab *crontab);
+
+#endif
