@@ -66,7 +66,7 @@ func acquire(ctx context.Context, path string) (*os.File, error) {
 			}
 		}
 		if ctx.Err() != nil {
-			// For a second, the next wait on this thread would inherit this one's timeout.
+			// Keep the thread for a second, or its next wait would inherit this wait's timeout.
 			time.Sleep(time.Second)
 		}
 	}()

@@ -18,7 +18,7 @@ while read -r _; do printf '%s\\n' "$(head -n 1 <&3)"; done`;
 
 /**
  * Waits for the lock at `path`, and holds it until `work` has settled. If the lock is lost, this aborts `lost` and
- * then rejects. It does not renew a TTL.
+ * then rejects. It does not renew a TTL. Limit the wait with `signal`, since a refusal has only the shell's message.
  *
  * @template T
  * @param {string} path

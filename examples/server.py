@@ -8,6 +8,7 @@ Copy all but main(), and import it in the main thread.
 import asyncio
 import ctypes
 import errno
+import io
 import json
 import os
 import signal
@@ -16,19 +17,32 @@ import threading
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
 from typing import TypeVar
+from weakref import WeakSet
 
 T = TypeVar("T")
 
-# SIGURG interrupts a waiting open. That takes a handler, and libc's open(), since Python's retries.
+# SIGURG interrupts a waiting open. This needs a handler, and libc's open(): os.open() would retry.
 signal.signal(signal.SIGURG, lambda *_: None)
 _libc = ctypes.CDLL(None, use_errno=True)
+_locks: WeakSet[io.FileIO] = WeakSet()
+
+
+def _close_locks() -> None:
+    """A forked child, such as the worker of a process pool, must not keep the parent's locks."""
+    for lock in _locks:
+        lock.close()
+
+
+os.register_at_fork(after_in_child=_close_locks)
 
 
 async def with_lock(path: str, work: Callable[[int], Awaitable[T]]) -> T:
     """Waits for the lock at `path`, and returns `await work(token)` with the fencing token.
 
-    The lock is held until the work has ended, even if the task is cancelled. If the lock is lost,
-    this cancels the work and raises OSError. It does not renew a TTL.
+    If the lock is lost, this cancels the work and raises OSError. It does not renew a TTL.
+
+    Cancelling the task cancels the work too, and the lock is held until `work` has returned. A thread
+    or a subprocess outlives its cancelled await, so `work` must shield it and wait for its end.
     """
     holder = _Holder(path)
     holder.start()
@@ -78,6 +92,7 @@ class _Holder(threading.Thread):
         signal.pthread_sigmask(signal.SIG_SETMASK, signal.valid_signals() - {signal.SIGURG})
         try:
             with open(self.path, "rb", buffering=0, opener=self._open) as lock:
+                _locks.add(lock)
                 self.granted.set_result(self._token(lock.fileno()))
                 self._watch(lock.fileno())
         except Exception as error:

@@ -1,5 +1,6 @@
 """Drives examples/server.py. ../server-examples.sh describes the commands and the output."""
 import asyncio
+import os
 import signal
 import sys
 
@@ -8,6 +9,11 @@ from server import with_lock
 
 async def serve(path, finish):
     async def work(token):
+        reader, writer = os.pipe()
+        if os.fork() == 0:  # like a pool's worker, this child lives as long as the server
+            os.close(writer)
+            os.read(reader, 1)
+            os._exit(0)
         print("got", token)
         try:
             await finish.wait()
