@@ -200,7 +200,7 @@ void cron_namesakes_say(const struct mount *mount, const char *name)
 		previous = job;
 	}
 	if (count > 0)
-		say("%s is not the lock of the job%s %s%s; give a job's full name", name,
+		say("%s does not cover the job%s %s%s; a job's lock has its full name", name,
 			str_plural(count), jobs,
 			str_if(count > NAMESAKES_MAX, " and %d more", count - NAMESAKES_MAX));
 	cJSON_Delete(records);

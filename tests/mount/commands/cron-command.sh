@@ -76,8 +76,8 @@ stays '|' SHELL=/bin/zsh '@daily job | gzip'
 stays 'too long' "@daily job $(printf 'x%.0s' {1..950})"
 stays Ansible '#Ansible: backup' '@daily job'
 stays Puppet '# Puppet Name: backup' A=1 '@daily job'
-stays Ansible '# Ansible managed' '# backups' '@daily job'
-convert '#Ansible: a' '@daily a' '@daily b' '#Ansible: c' '#@daily c' '@daily d' '# '{BEGIN,END}' ANSIBLE MANAGED BLOCK' '@daily e'
+stays Ansible '# Ansible managed' '# END ANSIBLE MANAGED BLOCK' '@daily job'
+convert '# no longer managed by Ansible' '#Ansible: a' '@daily a' '@daily b' '#Ansible: c' '#@daily c' '@daily d' '# '{BEGIN,END}' ANSIBLE MANAGED BLOCK' '@daily e'
 same "the jobs after managed ones" 3 "$(names)"
 stays 'log cannot' '@daily job >>none/log 2>&1'
 stays 'log cannot' '@daily job 2>>~/bin'

@@ -90,7 +90,9 @@ steps() {
 	noted "$at job # nightly" "$at job"
 	noted "$at job &" "$at job"
 	SHELL=/bin/bash noted "$at job &>log" "$at job >log 2>&1"
-	follows "$at root" "$at $T/srv/root"
+	SHELL=/bin/bash noted "$at job >log && job &>>log" "$at job >log && job >>log 2>&1"
+	noted "$at $T/srv/script || echo failed" "$at $guard --shared -c $T/srv/script || echo failed"
+	noted "$at root" "$at $T/srv/root"
 
 	old="$at job >>$M.logs/job 2>&1"
 	same "a line without its log's directory" "$old" "$(convert "$old")"

@@ -42,6 +42,8 @@ convert '@hourly root job'
 same "the name in another file" "$first" "$(names)"
 convert SITE=b '@daily root job'
 refute "other variables give the same name" grep -F "$first" new
+convert '@daily root job' SITE=b '@hourly root job'
+told "may overlap another line"
 
 stays 'not a user' '@daily no-such-user job'
 stays 'not a job' '@daily root'

@@ -52,7 +52,7 @@ for job in billing-{dcb118,run-00aa11,dcb118-web1,ffffff,daily} billings-123456;
 	code 0 guard $job --overdue-after 1h -- true
 done
 code 0 guard billing-000000 -- true
-hint="billing is not the lock of the jobs billing-dcb118, billing-dcb118-web1, billing-ffffff and 1 more;"
+hint="billing does not cover the jobs billing-dcb118, billing-dcb118-web1, billing-ffffff and 1 more;"
 for line in "why billing" "status billing" "lock billing --reenter" "freeze billing 1h"; do
 	check "$line on a terminal" script -qec "$LOKT $line >out" err </dev/null
 	check "the hint of $line in: $(<err)" grep -F "$hint" err

@@ -67,7 +67,7 @@ static void job_review(const struct watched_line *job, size_t count)
 		    "its schedule needs --overdue-after %s" SEE_JOBS("A WHOLE CRONTAB"),
 			job->number, fitting);
 	else if (job->time_ms > 4 * time_parse(fitting))
-		say("line %zu would report a stopped job late: "
+		say("line %zu would take too long to become overdue: "
 		    "its schedule needs only --overdue-after %s" SEE_JOBS("A WHOLE CRONTAB"),
 			job->number, fitting);
 }
