@@ -21,18 +21,15 @@
 static const char usage[] =
 	"usage: loktfs [-f] [-d] [-o OPTIONS] [SOURCE] MOUNTPOINT\n"
 	"       loktfs --upgrade MOUNTPOINT\n"
-	"       loktfs --options [-o OPTIONS] MOUNTPOINT\n"
-	"\n"
-	"Mounts a lock service and serves it in the background. SOURCE is ignored.\n"
-	"\n"
+	"       loktfs --options [-o OPTIONS] MOUNTPOINT\n\n"
+	"Mounts a lock service and serves it in the background. SOURCE is ignored.\n\n"
 	"  -f, --foreground  stay in the foreground\n"
 	"  -d, --debug       stay in the foreground and print every request\n"
-	"      --upgrade     replace the loktfs of a mount with this one, while it is in use\n"
-	"      --options     print the options with which it was last mounted there\n"
+	"      --upgrade     replace a mount's loktfs with this one, while it is in use\n"
+	"      --options     print the options last used at MOUNTPOINT\n"
 	"  -h, --help        print this help\n"
 	"  -V, --version     print the version\n"
-	"  -o OPTIONS        mount options, separated by commas\n"
-	"\n";
+	"  -o OPTIONS        mount options, separated by commas\n\n";
 
 void options_help(void)
 {

@@ -65,7 +65,7 @@ struct who who_of(const cJSON *item);
 #define FLAG_OWNER(value)                                                                          \
 	{                                                                                          \
 		FLAG("owner", FLAG_TEXT, value, "LABEL",                                           \
-			"the label (or LOKT_OWNER, LOKT_AGENT_ID, or your name)")                  \
+			"owner label (else LOKT_OWNER, LOKT_AGENT_ID, your name)")                 \
 	}
 
 #endif

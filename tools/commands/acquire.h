@@ -49,7 +49,7 @@ struct request;
 #define FLAG_IGNORE(request)                                                                       \
 	{                                                                                          \
 		FLAG("ignore-freeze", FLAG_TEXT, &(request)->ignore, "LABEL",                      \
-			"pass the freezes with this label"),                                       \
+			"bypass the freezes with this label"),                                     \
 			.release = 5, .single = true                                               \
 	}
 

@@ -79,7 +79,7 @@ static bool audit_parse(struct audit *audit, int argc, char **argv, int *code)
 		FLAG_SINCE(&since),
 		{FLAG("name", FLAG_TEXT, &audit->name, "LOCK",
 			"the same as the operand: only this name or path")},
-		{FLAG("json", FLAG_ON, &audit->json, NULL, "print the log's own lines")},
+		{FLAG("json", FLAG_ON, &audit->json, NULL, "print the raw log lines")},
 		FLAG_MOUNT(&where),
 	};
 	struct args args = {.command = "audit",
@@ -87,9 +87,9 @@ static bool audit_parse(struct audit *audit, int argc, char **argv, int *code)
 			    "       lokt audit verify [FILE] [--json]",
 		EXAMPLE("show what happened to one lock in the last hour.",
 			"lokt audit backup --since 1h"),
-		.about = "Prints the events in the log. --tail prints new ones as they happen; "
-			 "with\n"
-			 "--since it begins with those since that time.\n\n"
+		.about = "Prints the events in the log. --tail prints new ones as they happen, "
+			 "after\n"
+			 "the past events that --since selects.\n\n"
 			 "verify checks the hash chain of the log, or of FILE (- is standard "
 			 "input):\n"
 			 "that no line was changed, removed or moved. It names the first wrong "

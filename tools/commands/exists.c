@@ -104,7 +104,7 @@ int wait_main(int argc, char **argv)
 	};
 	struct args args = {.command = "wait",
 		.synopsis = "NAME|PATH [-w DUR]",
-		EXAMPLE("wait up to ten minutes for a backup to end.",
+		EXAMPLE("wait up to ten minutes for a backup to finish.",
 			"lokt wait backup --timeout 10m"),
 		.about = "Returns when nobody holds the lock, without taking it.\n" TARGET_HELP,
 		FLAGS(flags)};

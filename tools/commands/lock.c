@@ -126,7 +126,7 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 		FLAG_OWNER(&owner),
 		FLAG_REASON(&wish->reason),
 		{FLAG("wait", FLAG_ON, &request->thaw, NULL,
-			"wait for its turn, also while NAME is frozen")},
+			"wait for the lock, even if it is frozen")},
 		{FLAG("timeout", FLAG_LIMIT, &request->timeout_ms, "DUR", "wait for at most DUR"),
 			.letter = 'w'},
 		{FLAG("try", FLAG_ON, &request->try, NULL, "do not wait (the default)"),
@@ -155,7 +155,7 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 			 "user\n"
 			 "under the same label can renew it (lokt renew) or release it (lokt "
 			 "unlock).\n"
-			 "It ends by itself after DUR. Exits with 2 if it is not granted.\n",
+			 "It expires after DUR. Exits with 2 if it is not granted.\n",
 		FLAGS(flags)};
 
 	*code = CODE_USAGE;

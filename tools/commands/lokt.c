@@ -35,7 +35,7 @@ static const struct command {
 		.release = 5},
 	{.name = "jobs",
 		.run = jobs_main,
-		.help = "show which jobs run, wait, have failed or are overdue",
+		.help = "show which jobs are running, waiting, failed or overdue",
 		.release = 4},
 	{.name = "why",
 		.run = why_main,
@@ -69,7 +69,7 @@ static const struct command {
 	{.name = "unfreeze", .run = unfreeze_main, .help = "lift a freeze"},
 	{.name = "declare",
 		.run = declare_main,
-		.help = "say who may take a lock, and set its size and its watch",
+		.help = "set a lock's permissions, pool size and overdue threshold",
 		.release = 4},
 	{.heading = "Write scripts",
 		.name = "exists",
@@ -86,11 +86,11 @@ static const struct command {
 	{.heading = "Set up and try the service",
 		.name = "mount",
 		.run = mount_main,
-		.help = "start a lock service, if none serves you yet",
+		.help = "start a lock service, unless one is already available",
 		.release = 2},
 	{.name = "unmount",
 		.run = unmount_main,
-		.help = "end the service, and show what is still held",
+		.help = "stop the service, and show what is still held",
 		.release = 2},
 	{.name = "doctor", .run = doctor_main, .help = "check a mount, and say how to fix it"},
 	{.name = "export",
@@ -128,10 +128,12 @@ static void overview_print(FILE *stream)
 		if (commands[i].help)
 			fprintf(stream, "  %-9s %s\n", commands[i].name, commands[i].help);
 	}
-	fputs("\nlokt COMMAND --help explains a command, with an example.\n"
+	fputs("\n"
+	      "lokt COMMAND --help explains a command, with an example.\n"
 	      "man lokt-guide has recipes, task by task.\n"
+	      "Locks are also files: see README in the mount, or man 5 lokt.\n"
 	      "Exit: 0 done, 1 error, 2 held, frozen or timed out, 3 not found, 4 not yours,\n"
-	      "64 usage. guard exits as its command did, with 128+n if signal n ended it.\n",
+	      "64 usage. guard exits with its command's code, or 128+n if signal n killed it.\n",
 		stream);
 }
 

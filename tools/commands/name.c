@@ -17,7 +17,7 @@ int name_main(int argc, char **argv)
 			"lokt guard \"$(lokt name \"${BRANCH:?}\")\" -- ./build.sh"),
 		.about = "Prints a valid name for TEXT, and needs no mount. A valid name stays as "
 			 "it is.\n"
-			 "Any other text gets its letters and a short hash.\n",
+			 "Any other text is sanitized and gets a short hash.\n",
 		.operands = argv,
 		.noperands = 1};
 	char name[NAME_TEXT];

@@ -13,7 +13,7 @@ struct args;
 #define FLAG_SINCE(value)                                                                          \
 	{                                                                                          \
 		FLAG("since", FLAG_TEXT, value, "WHEN",                                            \
-			"begin at a time: 10m ago, yesterday, 18:00, 2026-01-28T20:15Z"),          \
+			"start at a time: 10m ago, yesterday, 18:00, 2026-01-28T20:15Z"),          \
 			.continued = true                                                          \
 	}
 

@@ -84,27 +84,28 @@ static const struct flag flags[] = {
 	{FLAG("check-token", FLAG_ON, &mosaic.check_token, NULL,
 		"the files refuse a worker with an older fencing token")},
 	{FLAG("two-phase", FLAG_ON, &mosaic.two_phase, NULL,
-		"claim a tile, paint it beside other workers, commit it")},
+		"claim a tile, paint it in parallel, then commit it")},
 	{FLAG("name", FLAG_TEXT, &mosaic.name, "NAME", "the lock (mosaic)")},
-	{FLAG("ttl", FLAG_LIMIT, &mosaic.ttl_ms, "DUR", "of every hold (2s; broken: 100ms)"),
+	{FLAG("ttl", FLAG_LIMIT, &mosaic.ttl_ms, "DUR", "TTL of every hold (2s; broken: 100ms)"),
 		.least = 1},
-	{FLAG("wait", FLAG_ON, &wish.wait, NULL, "wait for the lock (it does anyway)")},
+	{FLAG("wait", FLAG_ON, &wish.wait, NULL, "wait for the lock (the default)")},
 	{FLAG("timeout", FLAG_LIMIT, &mosaic.timeout_ms, "DUR",
 		"give up one wait after DUR and try again (2s)")},
 	{FLAG("impatient", FLAG_PERCENT, &plan.impatient, "P%",
-		"of the workers, so many give up after 100ms")},
+		"share of the workers that give up after 100ms")},
 	{FLAG("freeze-at", FLAG_PERCENT, &plan.freeze_at, "P%",
-		"freeze the lock when so much is painted")},
-	{FLAG("freeze-for", FLAG_TIME, &plan.freeze_ms, "DUR", "and the key f: for so long (10s)"),
+		"freeze the lock when P% is painted")},
+	{FLAG("freeze-for", FLAG_TIME, &plan.freeze_ms, "DUR",
+		 "length of a freeze by --freeze-at or the f key (10s)"),
 		.least = 1},
-	{FLAG("kill-at", FLAG_PERCENT, &plan.kill_at, "P%",
-		"kill the holder when so much is painted")},
+	{FLAG("kill-at", FLAG_PERCENT, &plan.kill_at, "P%", "kill the holder when P% is painted")},
 	{FLAG("corrupt-at", FLAG_PERCENT, &plan.corrupt_at, "P%",
 		"kill the lock service, damage its log, start it again")},
 	{FLAG("picture", FLAG_TEXT, &wish.picture, "PICTURE",
 		 "padlock, or noise (a random hue for each tile)"),
 		.release = 2},
-	{FLAG("seed", FLAG_NUMBER, &mosaic.seed, "N", "the same seed, the same picture (1337)")},
+	{FLAG("seed", FLAG_NUMBER, &mosaic.seed, "N",
+		"the same seed gives the same picture (1337)")},
 	{FLAG("fps", FLAG_NUMBER, &mosaic.fps, "N", "frames a second (20)"), .least = 1,
 		.limit = 60},
 	{FLAG("view", FLAG_TEXT, &wish.view, "VIEW",
@@ -113,17 +114,17 @@ static const struct flag flags[] = {
 		 "edge of a tile in the picture, in pixels (16)"),
 		.least = 1, .limit = TILE_MAX},
 	{FLAG("tile-delay", FLAG_TIME, &mosaic.tile_delay_ms, "DUR",
-		"rest up to DUR before a tile (120ms; nolock: longer)")},
+		"sleep up to DUR before a tile (120ms; nolock: longer)")},
 	{FLAG("chunk-size", FLAG_NUMBER, &mosaic.chunk_size, "N",
 		 "paint N bytes of a tile at a time (256)"),
 		.least = 1, .limit = 1 << 20},
 	{FLAG("chunk-delay", FLAG_TIME, &mosaic.chunk_delay_ms, "DUR",
-		"rest between two of those, under the lock (3ms)")},
+		"sleep between chunks, under the lock (3ms)")},
 	{FLAG("mount", FLAG_TEXTS, wish.stage.mounts, "DIR",
 		 "the mount (or LOKT_MOUNT); repeat for a cluster's hosts"),
 		.limit = HOSTS_MAX + 1},
 	{FLAG("private", FLAG_ON, &wish.stage.private, NULL,
-		"start its own lock service, as it does if there is none")},
+		"start its own lock service (default if there is none)")},
 	{FLAG("dir", FLAG_TEXT, &wish.dir, "DIR",
 		"where to paint (demo/mosaic in $LOKT_ROOT or .lokt)")},
 	{FLAG("verify", FLAG_TEXT, &wish.verify, "DIR", "only check the mosaic in DIR")},
@@ -220,10 +221,10 @@ static int wish_apply(const struct args *args)
 
 static const char about[] =
 	"Many processes paint one picture, tile by tile, each under the lock\n"
-	"and through the mount alone; at the end it is proved that every tile\n"
-	"is there once. Exit: 0 it is, 1 it is not, 128+n stopped by signal n.\n\n"
-	"A scenario says at the end what was to be seen, and whether it was.\n"
-	"Without a lock the picture fails; so it does with a broken one, unless\n"
+	"and using only the mount. A final check verifies that every tile appears\n"
+	"exactly once. Exit: 0 passed, 1 failed, 128+n stopped by signal n.\n\n"
+	"A scenario reports what it expected, and whether that happened.\n"
+	"The check fails without a lock. It also fails with a broken lock, unless\n"
 	"the files check the fencing token.\n\n"
 	"Keys: f freeze, u unfreeze, k kill the holder, v the picture itself,\n"
 	"h the host of each tile, p pause the drawing, ? help, q quit.\n";

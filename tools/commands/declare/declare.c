@@ -100,11 +100,11 @@ static bool wish_parse(struct wish *wish, int argc, char **argv, int *code)
 		{FLAG("user", FLAG_TEXT, &wish->user, "USER",
 			"the user who owns it (default: you)")},
 		{FLAG("group", FLAG_TEXT, &wish->group, "GROUP",
-			"open it to this group alone, or to none")},
-		{FLAG("everyone", FLAG_ON, &wish->everyone, NULL, "open it to all users")},
+			"the only group that may take it, or none")},
+		{FLAG("everyone", FLAG_ON, &wish->everyone, NULL, "let all users take it")},
 		{FLAG("slots", FLAG_TEXT, &wish->size, "N", "the size of its pool, or none")},
 		{FLAG("overdue-after", FLAG_LIMIT, &wish->overdue_ms, "DUR",
-			 "watch it, even if it never runs; none ends that"),
+			 "watch it, even if it never runs; none removes the watch"),
 			.least = 1, .limit = OVERDUE_MAX_MS, .watch_text = &overdue_text},
 		{FLAG("description", FLAG_TEXT, &wish->description, "TEXT",
 			"what the lock is for")},
@@ -116,10 +116,9 @@ static bool wish_parse(struct wish *wish, int argc, char **argv, int *code)
 		.synopsis = "[NAME|'PREFIX*'] [flags]",
 		EXAMPLE("let all users share a pool of four GPUs.",
 			"lokt declare gpu --slots 4 --everyone"),
-		.about =
-			"Says who may take the lock NAME, or each that begins with PREFIX. A flag\n"
-			"that is not given keeps its value. Admins may always take the lock.\n"
-			"Without a NAME it lists the declarations.\n",
+		.about = "Sets who may take the lock NAME, or all locks that start with PREFIX.\n"
+			 "An omitted flag keeps its value. Admins may always take the lock.\n"
+			 "Without a NAME it lists the declarations.\n",
 		FLAGS(flags)};
 
 	if (!args_parse(&args, argc, argv, code))

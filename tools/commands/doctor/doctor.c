@@ -103,9 +103,9 @@ int doctor_main(int argc, char **argv)
 	struct args args = {.command = "doctor",
 		.synopsis = "[--json]",
 		EXAMPLE("find out why Lokt does not work.", "lokt doctor"),
-		.about = "Checks the mount, its daemon and log, this machine and your rights, and "
-			 "says\n"
-			 "how to fix each problem. Changes nothing. Exits with 1 if a check "
+		.about = "Checks the mount, its daemon and log, this machine and your permissions, "
+			 "and\n"
+			 "says how to fix each problem. Changes nothing. Exits with 1 if a check "
 			 "failed.\n",
 		FLAGS(flags)};
 	static struct doctor doctor;

@@ -213,11 +213,11 @@ static const char about[] =
 
 static const char notes[] =
 	"COMMAND inherits the lock's descriptor, so the lock lasts until its last child\n"
-	"has ended too. With -F only that descriptor keeps the lock. It is usually 3, so\n"
+	"exits too. With -F only that descriptor keeps the lock. It is usually 3, so\n"
 	"a script's `exec 3>&1` frees the lock while the script runs.\n\n"
 	"LOKT_FD has the number of the descriptor, and LOKT_TOKEN the fencing token.\n"
-	"LOKT_SLOT has the slot, from 0, or with --take several, as in 0,1.\n"
-	"If signal n ends COMMAND, guard exits with 128+n.\n";
+	"LOKT_SLOT has the slot number, from 0; with --take, a list such as 0,1.\n"
+	"If signal n kills COMMAND, guard exits with 128+n.\n";
 
 /* Describes the flags, and reads the line with them. `why` is as for rewrite_make(). */
 static bool flags_read(struct guard *guard, int argc, char **argv, const char *why, int *code)
@@ -233,9 +233,9 @@ static bool flags_read(struct guard *guard, int argc, char **argv, const char *w
 		{FLAG("timeout", FLAG_LIMIT, &request->timeout_ms, "DUR",
 			 "give up waiting after DUR, such as 30 (seconds) or 10m"),
 			.letter = 'w'},
-		FLAG_OVERDUE(request, "watch the job: lokt jobs reports DUR without a success"),
+		FLAG_OVERDUE(request, "watch the job; overdue after DUR without a success"),
 		{FLAG("max-time", FLAG_LIMIT, &guard->duty.max_time_ms, "DUR",
-			 "end the job after it has run for DUR, and exit with 124"),
+			 "kill the job once it has run for DUR, and exit with 124"),
 			.least = 1, .release = 3},
 		FLAG_EVERY(request),
 		FLAG_SLOTS(request),
@@ -243,7 +243,7 @@ static bool flags_read(struct guard *guard, int argc, char **argv, const char *w
 		{FLAG("quiet", FLAG_ON, &guard->quiet, NULL, "do not print who holds the lock"),
 			.letter = 'q'},
 
-		{FLAG("wait", FLAG_ON, &request->thaw, NULL, "also wait while the lock is frozen"),
+		{FLAG("wait", FLAG_ON, &request->thaw, NULL, "wait even if the lock is frozen"),
 			.heading = "Waiting for the lock"},
 		FLAG_IGNORE(request),
 		FLAG_LATEST(request),
@@ -261,7 +261,7 @@ static bool flags_read(struct guard *guard, int argc, char **argv, const char *w
 		{FLAG("reenter", FLAG_ON, &guard->reenter, NULL,
 			"if an ancestor holds the lock, run under that hold")},
 		{FLAG("under-lease", FLAG_ON, &guard->under_lease, NULL,
-			 "if your label has a lease of the lock, run under it"),
+			 "if your label has a lease on the lock, run under it"),
 			.release = 4},
 
 		{FLAG("ttl", FLAG_LIMIT, &request->ttl_ms, "DUR",
@@ -278,10 +278,10 @@ static bool flags_read(struct guard *guard, int argc, char **argv, const char *w
 			 "run STRING with $SHELL -c, instead of -- COMMAND"),
 			.letter = 'c', .release = 5, .heading = "Other flags"},
 		{FLAG("close", FLAG_ON, &guard->duty.close, NULL,
-			 "pass no descriptor on; release when COMMAND ends"),
+			 "do not pass the descriptor; release when COMMAND exits"),
 			.letter = 'o', .release = 3},
 		{FLAG("no-fork", FLAG_ON, &guard->no_fork, NULL,
-			 "become COMMAND; for programs, not for scripts"),
+			 "exec COMMAND; for programs, not for scripts"),
 			.letter = 'F', .release = 4},
 		FLAG_OWNER(&guard->owner),
 		FLAG_MOUNT(&guard->where),

@@ -111,10 +111,10 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 		{FLAG("trouble", FLAG_ON, &question->trouble, NULL,
 			"show only trouble; exit with 2 for any, 3 if unknown")},
 		{FLAG("ack", FLAG_ON, &question->change.ack, NULL,
-			 "end the alert of each NAME until it fails again"),
+			 "clear the alert for each NAME until it fails again"),
 			.release = 6},
 		{FLAG("forget", FLAG_ON, &question->forget, NULL,
-			"end the watch of each NAME, and forget its runs")},
+			"remove the watch on each NAME, and forget its runs")},
 		{FLAG("user", FLAG_TEXT, &question->user, "USER",
 			 "limit --ack or --forget to this user's job"),
 			.release = 6},
@@ -129,14 +129,14 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 		.synopsis = "[NAME | 'PREFIX*']… [--all | --trouble] [--json | --html]",
 		EXAMPLE("show only the jobs that have failed or are overdue.",
 			"lokt jobs --trouble"),
-		.about =
-			"Shows what is watched, declared, in use or frozen, or ran in the last "
-			"day.\n"
-			"guard --overdue-after DUR watches a job. It is in trouble if it has "
-			"failed\n"
-			"since its last success, or has had none for DUR. RUNS ends with the "
-			"newest\n"
-			"run: a dot succeeded, a cross failed, and ? ended without an exit code.\n",
+		.about = "Shows what is watched, declared, in use or frozen, or ran in the last "
+			 "day.\n"
+			 "guard --overdue-after DUR watches a job. It is in trouble if it has "
+			 "failed\n"
+			 "since its last success, or has not succeeded for DUR. RUNS shows the "
+			 "newest run\n"
+			 "last: a dot is a success, a cross a failure, and ? a run with no exit "
+			 "code.\n",
 		FLAGS(flags)};
 
 	return args_parse(&args, argc, argv, code) &&

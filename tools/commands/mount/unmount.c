@@ -291,15 +291,16 @@ int unmount_main(int argc, char **argv)
 	char point[PATH_MAX];
 	bool force = false;
 	const struct flag flags[] = {
-		{FLAG("force", FLAG_ON, &force, NULL, "also while processes hold locks or wait"),
+		{FLAG("force", FLAG_ON, &force, NULL,
+			 "unmount even if processes hold or wait for locks"),
 			.letter = 'f'},
 		{FLAG("mount", FLAG_TEXT, &where, "DIR", "the same as the operand")},
 	};
 	struct args args = {.command = "unmount",
 		.synopsis = "[DIR] [--force]",
-		EXAMPLE("end the service that your commands use.", "lokt unmount"),
+		EXAMPLE("stop the service that your commands use.", "lokt unmount"),
 		.about =
-			"Ends a lock service, also for later boots, and lists what is still held.\n"
+			"Stops a lock service, disables it at boot, and lists what is still held.\n"
 			"Leases, freezes and files are kept for the next mount. Exits with 2 if a\n"
 			"process holds a lock or waits.\n",
 		FLAGS(flags)};

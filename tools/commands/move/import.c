@@ -231,7 +231,7 @@ int import_main(int argc, char **argv)
 		.synopsis = "FILE|-",
 		EXAMPLE("load what lokt export has saved.", "lokt import locks.json"),
 		.about = "Adds the leases, cooldowns, freezes, watches, declarations and files\n"
-			 "that lokt export has written to the mount, and makes its tokens jump\n"
+			 "from an export to this mount, and makes the mount's tokens jump\n"
 			 "ahead. A damaged FILE or a conflict changes nothing. An interrupted\n"
 			 "import can be repeated. It needs an admin.\n",
 		FLAGS(flags)};

@@ -71,7 +71,7 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 {
 	const struct flag flags[] = {
 		{FLAG("within", FLAG_TIME, &question->within_ms, "DUR",
-			 "ask if any run has succeeded in this time"),
+			 "check whether any run succeeded in the last DUR"),
 			.least = 1, .limit = PERIOD_MAX_MS, .continued = true},
 		{FLAG("owner", FLAG_TEXT, &question->owner, "LABEL",
 			"count only this label's runs")},
@@ -85,7 +85,7 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 		.synopsis = "NAME… [--within DUR] [--json | --metrics]",
 		EXAMPLE("test whether a backup has succeeded in the last 26 hours.",
 			"lokt last backup --within 26h"),
-		.about = "Shows the last run of each name that has ended. Exits with 0 if all\n"
+		.about = "Shows the last finished run of each name. Exits with 0 if all\n"
 			 "succeeded, with 2 if one did not, or else with 3 if one is unknown.\n",
 		FLAGS(flags)};
 
