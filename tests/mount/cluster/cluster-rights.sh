@@ -92,7 +92,7 @@ table_run() {
 	done < <(tail -n +2 rights)
 }
 
-"$MANUAL" table lokt.5 Rights >rights || fail "lokt(5) has no table of rights"
+"$MANUAL" table lokt.5 Permissions >rights || fail "lokt(5) has no table of rights"
 lokt_start allow_other,admins=$admins
 asked=$M table_run
 lokt_stop

@@ -298,7 +298,7 @@ same "alarms" $alarms "$(deadlocks)"
 lokt_stop
 
 # Not before the limit, which is half a second; and never, if none is wanted.
-unless_cluster 'A host that is mounted without any of them keeps the present values' || rm -r "$S"
+unless_cluster 'A host that mounts without any of these options keeps the current values' || rm -r "$S"
 lokt_start
 begin=$(now_ms)
 expect 'open EDEADLK' "open:rw:$L/a" "open:rw:$L/a"

@@ -181,7 +181,7 @@ same "ada never had more than her share" 0 "$(jq -n --argjson u $ada 'reduce inp
 lokt_stop
 
 # The defaults: 64 readers and 1,024 leases of one user are reached in no time; there are others.
-unless_cluster 'A host that is mounted without any of them keeps the present values' || rm -r "$S"
+unless_cluster 'A host that mounts without any of these options keeps the current values' || rm -r "$S"
 lokt_start allow_other
 mapfile -t steps < <(for ((i = 0; i < 64; i++)); do echo "open:rd:$M/audit"; done)
 expect_as $ada 'open OK' "${steps[@]}"

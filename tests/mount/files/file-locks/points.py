@@ -55,7 +55,7 @@ def counting(path, point):
     assert crashes() > before
     same("18", read(path))
     lines = events(path, "acquire", "convert", "release", "auto-prune")
-    if not unless_cluster("A grant that crosses a signal to its waiter is taken back"):
+    if not unless_cluster("If a signal interrupts a waiter just as it gets the lock, the grant is revoked"):
         lines = without_withdrawn(lines)
     same(["acquire", "convert", "release"] * 18, [line["event"].replace("auto-prune", "release") for line in lines])
     same(18, len({line["token"] for line in lines}))

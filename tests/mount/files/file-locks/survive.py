@@ -158,7 +158,7 @@ def orphans(path, end):
 
 @story()
 def reboot(path):
-    if not PRIVATE or not unless_cluster("A hold is also lost when its host is cut off, or its daemon ends"):
+    if not PRIVATE or not unless_cluster("A hold is also lost when its host is cut off, or its daemon exits"):
         return
     old = [Process(name, "flock(EX)") for name in (path, "files/kept", "files/fenced")]
     force("files/fenced")
