@@ -16,6 +16,9 @@ async function jobs(page) {
 
 	await click(page, 'Let it fail');
 	await sees(page, `${row} .runs`, /^✓✗$/);
+	assert.deepEqual(await page.$$eval(`${row} .runs span`, (runs) => runs.map((run) => run.dataset.tone)), ['good', 'bad']);
+	await page.click(`${lines} code`);
+	assert.equal(await page.evaluate(() => getSelection().toString()), await page.getAttribute(`${lines} code`, 'title'));
 	await sees(page, `${row} [data-tone="bad"]`, /failed|overdue/);
 	await page.fill('[name=lock]', 'backup');
 	await click(page, 'Why?', '#locks form');

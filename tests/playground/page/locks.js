@@ -45,9 +45,14 @@ async function files(page) {
 	await sees(page, row('plain'), 'Held by node 1');
 	assert.match((await paste(`${cd} && ${await lineOf(page, 'Why?', row('plain'))}`))[1], /"node-1"/);
 	await sees(page, '#shell .badge[data-tone=""]', 'answered');
-	await shootWidths(page, 'locks');
+	assert.equal(await page.locator('.if-lost:visible').count(), 0);
 	await click(page, 'Break', row('plain'));
 	await free(page, 'plain');
+	await sees(page, '#shell [data-node="1"] .ran:visible', /exit 137.*guard plain.*the hold is lost/);
+	await sees(page, '#shell [data-node="1"] .if-lost:visible', 'keeps running');
+	await shootWidths(page, 'locks');
+	await paste(`${cd} && ( sleep 0.1; exit ) 9>locks/normal`);
+	await sees(page, '#audit li:not(:has([data-tone]))', /(auto-prune|release)\s*normal/);
 	await page.getByRole('switch').check();
 }
 

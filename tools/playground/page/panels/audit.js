@@ -15,6 +15,11 @@ const panel = find(document, '#audit');
 let newest = [];
 let held = false;
 
+/** A holder that exits without closing its lock is pruned too, which is normal. @param {Line} line */
+function toneOf({ event, reason }) {
+	return event === 'auto-prune' && reason === 'exited' ? undefined : TONES[event];
+}
+
 /** @param {Line} line */
 function row(line) {
 	const id = nodeOf(line.host);
@@ -22,7 +27,7 @@ function row(line) {
 	return make('li', { title: JSON.stringify(line, null, 1) },
 		make('span', {}, `${line.seq}`),
 		tinted(id, id === undefined ? line.host ?? '' : `node ${id}`),
-		make('b', { 'data-tone': TONES[line.event] }, line.event),
+		make('b', { 'data-tone': toneOf(line) }, line.event),
 		make('span', {}, subject));
 }
 

@@ -1,7 +1,7 @@
 // Shows the board of `lokt jobs`, and the buttons that get one watched job into trouble and out again.
 import { onClick } from '../lib/action.js';
 import { get, poll, post } from '../lib/api.js';
-import { find, list, show, stamp } from '../lib/dom.js';
+import { find, list, make, show, stamp } from '../lib/dom.js';
 import { cluster, nodeOf, on } from '../lib/live.js';
 import { healthy, originOf } from '../lib/nodes.js';
 import { drawer } from '../lib/screen.js';
@@ -18,6 +18,8 @@ const SHOWN_JOBS = 30;
 const SHOWN_RUNS = 8;
 /** @type {Record<string, string>} */
 const MARKS = { s: '✓', f: '✗', u: '?' };
+/** @type {Record<string, string>} */
+const RUN_TONES = { s: 'good', f: 'bad' };
 
 const panel = find(document, '#jobs');
 const healthyNodes = () => cluster?.nodes.filter(healthy).map((node) => node.id) ?? [];
@@ -82,7 +84,7 @@ function stateOf({ state, trouble, watch }) {
 function showJob(row, job) {
 	show(row, '.name', job.name);
 	show(row, '.badge', ...stateOf(job));
-	show(row, '.runs', [...job.runs.slice(-SHOWN_RUNS)].map((run) => MARKS[run]).join(''));
+	show(row, '.runs', [...job.runs.slice(-SHOWN_RUNS)].map((run) => make('span', { 'data-tone': RUN_TONES[run] }, MARKS[run])));
 	show(row, '.success', job.last_success_ts ? new Date(job.last_success_ts).toLocaleTimeString('en-GB') : 'never');
 	show(row, '.detail', job.detail);
 }

@@ -6,7 +6,7 @@ import { number } from '../lib/format.js';
 import { cluster, nodeOf, on } from '../lib/live.js';
 import { healthy } from '../lib/nodes.js';
 import { drawer } from '../lib/screen.js';
-import { log, partsOf } from './shell.js';
+import { log, mountOf } from './shell.js';
 
 /**
  * @typedef {{name: string, remaining_ms: number, reason?: string}} Freeze
@@ -62,7 +62,7 @@ let entered;
 async function showMount() {
 	const node = cluster?.node_id;
 	if (node === entered) return;
-	show(panel, '.cd code', `cd ${partsOf((await explain(nameField.defaultValue)).command).mount}`);
+	show(panel, '.cd code', `cd ${mountOf((await explain(nameField.defaultValue)).command)}`);
 	entered = node;
 }
 

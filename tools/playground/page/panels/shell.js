@@ -1,6 +1,6 @@
 // Draws the terminal of a panel. It shows the shell line for each of the user's actions, newest first, with the output of the
-// command that the node ran. If the panel has the switch "Show lokt commands", each entry has both the lokt command and the
-// equivalent file operations, and style.css hides one of them.
+// command that the node ran. If the panel has the switch "Show lokt commands", each entry starts with the equivalent file
+// operations, which the switch hides.
 import { request } from '../lib/api.js';
 import { find, make, show } from '../lib/dom.js';
 import { inView } from '../lib/screen.js';
@@ -13,15 +13,25 @@ import { inView } from '../lib/screen.js';
 const KEPT = 8;
 const FOLLOW_MS = 1000;
 
-/** Splits a command into LOKT_MOUNT (still shell-quoted), LOKT_OWNER and the rest. @param {string} command */
-export function partsOf(command) {
-	const [, mount, owner, rest] = /** @type {string[]} */ (command.match(/^(?:LOKT_MOUNT=(.*?) LOKT_OWNER=(\S+) )?(.*)$/s));
-	return { mount, owner, rest };
+/** Matches the variables in front of a command, or the directory of lokt. */
+const LONG_PART = /(^LOKT_MOUNT=.*? LOKT_OWNER=\S+(?= )|\/[^\s']*(?=\/lokt )|(?<=')\/[^']*(?=\/lokt' ))/;
+
+/** Returns the LOKT_MOUNT of a command, still shell-quoted. @param {string} command */
+export const mountOf = (command) => command.match(/^LOKT_MOUNT=(.*?) LOKT_OWNER=/s)?.[1];
+
+/** Returns a command whose long parts are clipped by style.css. A copy has the whole text. @param {string} command */
+function clipped(command) {
+	const parts = command.split(LONG_PART).map((part, index) => {
+		if (index % 2 === 0) return part;
+		return make('span', { class: part.startsWith('/') ? 'directory' : 'variables' }, part);
+	});
+	return make('code', { title: command }, ...parts);
 }
 
 /** @param {HTMLElement} entry @param {Job} job @param {Harmless} harmless */
 function showResult(entry, { output = '', exit = 0 }, harmless) {
 	show(entry, 'samp', output);
+	entry.classList.toggle('lost', output.includes('the hold is lost'));
 	if (exit === null) show(entry, '.badge', 'running', 'warn');
 	else if (harmless[exit]) show(entry, '.badge', harmless[exit], '');
 	else show(entry, '.badge', `exit ${exit}`, exit ? 'bad' : 'good');
@@ -45,18 +55,21 @@ function follow(entry, job, node, harmless) {
 	}
 }
 
+/** Returns the line that does the job's work with files alone, and its remarks. @param {Job} job */
+function withFiles({ files }) {
+	if (!files) return [make('small', {}, 'Files alone have no short line for this. The node ran:')];
+	return [make('code', {}, files),
+		make('small', { class: 'if-lost' }, 'With files alone, the job keeps running after it loses the lock.'),
+		make('small', {}, 'The node ran this instead:')];
+}
+
 /** Adds an entry to the panel's terminal for a command that a node has run or started.
  * @param {HTMLElement} panel @param {Job} job @param {number} [node] @param {Harmless} [harmless] */
 export function log(panel, job, node, harmless = {}) {
 	const shell = find(panel, '.terminal ol');
-	const { mount, owner, rest } = partsOf(job.command);
-	const entry = make('li', { 'data-node': node }, make('span', { class: 'badge' }),
-		make('code', { class: 'lokt' }, make('small', {}, mount ? `LOKT_MOUNT=${mount} LOKT_OWNER=${owner} ` : ''), rest));
-	if (panel.querySelector('[role=switch]')) {
-		entry.append(make('code', { class: 'files' }, job.files ?? `LOKT_MOUNT=. ${rest}`));
-		if (!job.files) entry.append(make('small', { class: 'files' }, 'Files alone have no short line for this.'));
-	}
-	entry.append(make('samp', {}));
+	const entry = make('li', { 'data-node': node },
+		make('div', { class: 'ran' }, make('span', { class: 'badge' }), clipped(job.command), make('samp', {})));
+	if (panel.querySelector('[role=switch]')) entry.prepend(make('div', { class: 'files' }, ...withFiles(job)));
 	shell.prepend(entry);
 	shell.children[KEPT]?.remove();
 	shell.scrollTop = 0;
