@@ -6,13 +6,17 @@
 # In a checkout, the first start installs the missing packages with sudo, and builds the playground.
 set -eu
 tree=$(dirname "$0")/..
-PATH=${LOKT_BUILD:-$tree/build}:$PATH
+
+# Prints the checkout's lokt, or else the installed one. The PATH stays, so that the page's lines work in the user's shell.
+lokt_find() {
+	PATH=${LOKT_BUILD:-$tree/build}:$PATH command -v lokt || echo lokt
+}
 
 case ${1:--} in
 -h | --help) exec sed -n '2,/^set/s/^# \{0,1\}//p' "$0" ;;
 -*) set -- start "$@" ;;
 esac
-if [ "$1" = start ] && [ -x "$tree/tools/deps" ] && ! { lokt demo playground --help && command -v etcd; } >/dev/null 2>&1; then
+if [ "$1" = start ] && [ -x "$tree/tools/deps" ] && ! { "$(lokt_find)" demo playground --help && command -v etcd; } >/dev/null 2>&1; then
 	(
 		cd "$tree"
 		# shellcheck source=tools/build.sh
@@ -21,6 +25,5 @@ if [ "$1" = start ] && [ -x "$tree/tools/deps" ] && ! { lokt demo playground --h
 		fuse_check
 		build_targets loktfs lokt tools/playground/lokt-playground
 	)
-	hash -r
 fi
-exec lokt demo playground "$@"
+exec "$(lokt_find)" demo playground "$@"

@@ -41,10 +41,10 @@ static struct args args = {.command = "demo playground",
 	.about = "Runs a cluster of three nodes on this machine, with a web page that\n"
 		 "shows it live. Kill a node there, and watch the others carry on.\n\n"
 		 "  start      starts the nodes and prints their addresses\n"
-		 "  stop       ends them and keeps the data\n"
+		 "  stop       stops them and keeps the data\n"
 		 "  status     lists them; exits with 3 if none is started\n"
-		 "  clean      ends them and removes the data\n"
-		 "  passwords  prints new passwords and ends all sessions\n"
+		 "  clean      stops them and removes the data\n"
+		 "  passwords  prints new passwords and logs everybody out\n"
 		 "  bench      measures them; see bench --help\n",
 	.flags = flags,
 	.nflags = sizeof(flags) / sizeof(*flags)};

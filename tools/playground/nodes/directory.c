@@ -10,6 +10,8 @@
 #include <unistd.h>
 
 #include "base/output.h"
+#include "base/str.h"
+#include "core/base/word.h"
 #include "painter.h"
 #include "parts.h"
 #include "playground/security/secrets.h"
@@ -110,4 +112,13 @@ int directory_remove(void)
 		printf("Removed the playground's files, but kept %s: %s.\n", board_dir,
 			strerror(errno));
 	return CODE_OK;
+}
+
+const char *directory_command(const char *action)
+{
+	char lokt[PATH_MAX], words[2][WORD_QUOTED];
+
+	return str("%s demo playground %s --dir %s",
+		word_quote(words[0], program_find(lokt, "lokt") ? lokt : "lokt"), action,
+		word_quote(words[1], board_dir));
 }

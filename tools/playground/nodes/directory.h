@@ -12,4 +12,8 @@ int directory_open(const char *wanted, bool create);
  * runs. Returns an exit code. */
 int directory_remove(void);
 
+/* Returns the shell line that runs `action`, such as "stop", for this playground. It works from any directory, and without an
+ * install. The result is valid until str_release(). */
+const char *directory_command(const char *action);
+
 #endif

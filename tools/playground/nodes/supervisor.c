@@ -8,7 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "core/base/word.h"
+#include "directory.h"
 #include "janitor.h"
 #include "node.h"
 #include "base/output.h"
@@ -54,9 +54,8 @@ static bool nodes_claim(void)
 		if (board_claim(id) >= 0)
 			continue;
 		say("cannot start node %d: it already runs at http://localhost:%d; "
-		    "if it was killed, restart it in another node's page, or run: lokt demo "
-		    "playground stop --dir %s",
-			id, board->nodes[id].port, word_quote((char[WORD_QUOTED]){0}, board_dir));
+		    "if it was killed, restart it in another node's page, or run: %s",
+			id, board->nodes[id].port, directory_command("stop"));
 		return false;
 	}
 	for (int id = 0; id < NODES; id++) {
@@ -160,8 +159,7 @@ static void announce(void)
 	if (own.foreground)
 		puts("Stop with Ctrl-C.");
 	else
-		printf("Stop with: lokt demo playground stop --dir %s\n",
-			word_quote((char[WORD_QUOTED]){0}, board_dir));
+		printf("Stop with: %s\n", directory_command("stop"));
 	fflush(stdout);
 }
 

@@ -13,6 +13,7 @@
 
 #include "base/output.h"
 #include "playground/nodes/board.h"
+#include "playground/nodes/directory.h"
 
 #define PASSWORDS_FILE SECURITY_DIR "/passwords"
 
@@ -109,7 +110,8 @@ static bool passwords_write(void)
 	}
 	if (!private_write(PASSWORDS_FILE, text))
 		return false;
-	puts("These passwords are shown once; 'lokt demo playground passwords' makes new ones.");
+	printf("These passwords are shown once. For new ones, run: %s\n",
+		directory_command("passwords"));
 	for (enum http_role role = ROLE_VIEWER; role <= ROLE_ADMIN; role++)
 		printf("  %-8s  %s\n", role_name(role), plain[role]);
 	explicit_bzero(plain, sizeof(plain));
