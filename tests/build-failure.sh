@@ -5,7 +5,7 @@ set -u
 tools=$(realpath "$(dirname "$0")/../tools")
 T=$(mktemp -d) && cd "$T" || exit 1
 trap 'rm -rf "$T"' EXIT
-mkdir -p bin tools && cp "$tools"/{quickstart,install,build.sh} tools
+mkdir -p bin tools && cp "$tools"/{quickstart,install,test,build.sh} tools
 install /dev/null tools/deps
 PATH=$T/bin:$PATH
 
@@ -31,6 +31,16 @@ if unshare --mount true 2>/dev/null; then
 	grep -q '/dev/fuse is missing' said && ! grep -q Building said || fail "it does not stop for the missing device"
 fi
 
+# On a bare machine, neither command asks for packages that cannot help.
+mkdir bare && ln -s "$(type -P dirname)" "$(type -P sed)" "$(type -P cat)" bare
+printf '#!/bin/sh\necho "asked for $1"; exit 77\n' >tools/deps
+! PATH=$T/bare tools/test >said 2>&1 && [ "$(<said)" = "asked for build" ] || fail "tools/test continues without a compiler"
+if unshare --mount true 2>/dev/null; then
+	unshare --mount sh -c 'mount --bind tools/deps /dev/fuse && mount --bind bare /sbin && PATH=$PWD/bare tools/quickstart' >said 2>&1
+	grep -q '/dev/fuse is missing' said && ! grep -q asked said || fail "the quickstart installs packages without FUSE"
+fi
+: >tools/deps
+
 # The error comes first, and many lines of notes follow it.
 echo '#error the cause' >broken.c
 for ((line = 0; line < 40; line++)); do
@@ -52,6 +62,14 @@ tools/quickstart >said 2>&1 || fail "the quickstart fails"
 [ build/lokt -ef build-quick/lokt ] && [ build/loktfs -ef build-quick/loktfs ] || fail "build/ lacks the shared programs"
 { meson setup build && tools/quickstart; } >said 2>&1 || fail "the quickstart fails in a configured build/"
 [ ! -L build/lokt ] && build/lokt && build-quick/lokt || fail "a configured build/ has no program of its own"
+
+# The quickstart's last line needs sudo only if the user has it.
+printf '#!/bin/sh\necho 1000\n' | install /dev/stdin bin/id
+ln -s /bin/false bin/sudo
+tools/quickstart >said 2>&1 && grep -q 'bin/lokt mount$' said || fail "wrong advice without sudo"
+ln -sf /bin/true bin/sudo
+tools/quickstart >said 2>&1 && grep -q 'sudo install -d' said || fail "wrong advice with sudo"
+rm bin/{id,sudo}
 
 rm -r build build-quick
 echo "dependency('no-such-library')" >>meson.build

@@ -6,9 +6,14 @@
 # compiler's warnings cannot break a user's first build.
 quick_options='-Doptimization=g -Ddebug=false'
 
-# The README's command that makes the mount point.
-# shellcheck disable=SC2034
-point_make='sudo install -d -o "$USER" /mnt/lokt'
+# mount_advise PREFIX: prints the command with which an ordinary user starts a mount. PREFIX leads to the programs.
+mount_advise() {
+	if sudo -n -l true >/dev/null 2>&1 || { command -v sudo >/dev/null && id -nG | grep -qwE 'sudo|wheel|admin'; }; then
+		echo "sudo install -d -o \"\$(id -u)\" /mnt/lokt && ${1}loktfs /mnt/lokt"
+	else
+		echo "${1}lokt mount"
+	fi
+}
 
 # fuse_check: fails, with the cause and the remedy, if this user cannot open /dev/fuse.
 fuse_check() {
