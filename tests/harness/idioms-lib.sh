@@ -14,8 +14,8 @@ idioms=() origins=()
 idiom_add() {
 	local text
 	text=$(sed -E "s,^([0-9*/-]+ +){5},,; s,^ExecStart=,,; s,^\[ .*date .* && ,,
-		s,^[^ ]*/bin/lokt,lokt,; s,^sudo ,,; s, +# .*,,; s,(~/\.local)?/mnt/lokt,$M,g
-		s,(\./|/srv/)[a-z.]+|\.\.\.|\bJOB\b|systemctl [a-z]+|make$|echo it works|sleep [0-9]+,job,g; s, --mount ~/trial,," <<<"$2")
+		s,[^ ]*/bin/lokt,lokt,; s,^sudo ,,; s, +# .*,,; s,(~/\.local)?/mnt/lokt,$M,g
+		s,(\./|/srv/)[a-z.]+|\.\.\.|\bJOB\b|systemctl [a-z]+|make$|echo (it works|my turn)|sleep [0-9]+,job,g; s, --mount ~/trial,," <<<"$2")
 	if [[ ! $text =~ (^|[[:space:]\'])job($|[[:space:]\'\;]) ]]; then
 		if [[ $text = *leases/* ]]; then text=$(sed '0,/>.*/s//&\njob/' <<<"$text"); else text+=$'\njob'; fi
 	fi

@@ -87,21 +87,20 @@ guest_boot || skip "systemd-nspawn cannot boot Debian 13 here: $(tail -n 1 "$T/d
 # ---- the README's install, and its session with files ----
 opening=$(block "$readme" tools/install)
 as ada "cd /srv/lokt; export CFLAGS='-O0 -fno-lto'; $(head -n 1 <<<"$opening")"
-path=$(grep 'export PATH=' "$T/ada.said") || fail "it prints no line for the PATH: $(<"$T/ada.said")"
-types ada "$path; $(tail -n +2 <<<"$opening")"
-types ada "mkfifo gate; echo ': >gate; cat gate' | install /dev/stdin deploy.sh
-	$(block "$readme" locks/deploy | sed 's/&$/\& cat gate/'); : >gate; wait"
+types ada "$(tail -n +2 <<<"$opening")"
+types ada "$(block "$readme" locks/deploy)"
 heard ada '"owner":"ada"'
 
 # ---- her crontab. A look before --boot gets the warning ----
 as ada 'crontab /srv/crontab'
-types ada "$(block "$readme" 'lokt cron' | head -n 1)"
+types ada "$(block "$guide" 'crontab -l | lokt cron')"
 heard ada 'does not come back after a reboot.*: lokt mount --boot /mnt/lokt$'
 types ada "$(block "$readme" enable-linger)"
 same "what --boot says" $'Lokt already serves you at /mnt/lokt\nIt comes back after a reboot.' "$(<"$T/ada.said")"
 types ada "$(block "$readme" 'lokt cron')"
 heard ada 'converted 2 lines, and left 0'
 refute "a warning of lokt cron after --boot" grep 'after a reboot' "$T/ada.said"
+as ada 'crontab -l'
 backup=$(grep -oE 'backup-\w+' "$T/ada.said") dump=$(grep -oE 'dump-\w+' "$T/ada.said")
 
 # ---- the timer of lokt-jobs(7) ----

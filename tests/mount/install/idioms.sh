@@ -226,7 +226,7 @@ done
 
 same "the idioms of each file" "$(
 	cat <<-'END'
-		3 README.md
+		4 README.md
 		1 examples/agents.sh
 		1 examples/cluster.sh
 		1 examples/cron.sh
@@ -235,12 +235,12 @@ same "the idioms of each file" "$(
 		29 tools/docs/README.md
 		3 tools/docs/lokt-cluster.7.md
 		1 tools/docs/lokt-guard.7.md
-		17 tools/docs/lokt-jobs.7.md
+		22 tools/docs/lokt-jobs.7.md
 		6 tools/docs/lokt.1.md
 		20 tools/docs/lokt.5.md
 	END
 )" "$(printf '%s\n' "${origins[@]}" | sort | uniq -c | sed 's/^ *//')"
-same "those that take something, and those with files alone" "80 30" "${#takers[@]} $alone"
+same "those that take something, and those with files alone" "86 32" "${#takers[@]} $alone"
 
 # ---- refusals, and the end of the mount ----
 

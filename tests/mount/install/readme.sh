@@ -1,73 +1,120 @@
 #!/usr/bin/env bash
 # suites: once extra long
-# The README's blocks, as they stand, for an ordinary user with a blank in the home's path. Its transcripts must print what they show.
-# tools/install is real, and the test stands in for sudo. tools/quickstart and tools/test are not run again from here.
-# cluster-manual.sh runs the line that joins a cluster, and first-day.sh those that need systemd.
+# Pastes each block of the README whole into an interactive bash and zsh, for an ordinary user with a blank in the home's path.
+# No command may fail, and each transcript's output must appear.
+#
+# The reader's sudo and crontab have stand-ins, and etcd is there as the playground would install it. No other program is
+# supplied. debian.sh runs the first block, cluster-manual.sh the line for a cluster, and first-day.sh has a real systemd.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
-need git meson flock python3
+need git meson zsh etcd ip
 own_mounts
 others_mount
-mkdir -p /etc/systemd/system 2>/dev/null
-for folder in /mnt /run /srv /var/lib/lokt /etc/systemd/system; do
-	[ ! -d $folder ] || mount -t tmpfs -o mode=755 none $folder || fail "cannot cover $folder"
-done
-home="$T/home/a user" tree=$T/home/lokt
-mkdir "$home" "$tree"
-git -C "$lib_tree" ls-files -z | tar -C "$lib_tree" --null -T - -c | tar -C "$tree" -x || skip "this is no checkout"
-for job in "$tree"/{tools/{quickstart,test},examples/playground.sh}; do
-	printf '#!/bin/sh\necho "${0##*/}" >>"$HOME/ran"\n' | install /dev/stdin "$job"
-done
-chown -R "$user" "$T/home"
-
-# shell CODE: runs it in a new shell of the user, in the checkout.
-shell() {
-	as_user env -i -C "$tree" LD_PRELOAD="$LD_PRELOAD" HOME="$home" PATH=/usr/bin:/bin CFLAGS=-O0 bash -ec "$1"
-}
-
-# lines LANGUAGE: those of all such blocks.
-lines() {
-	awk -v fence="\`\`\`$1" '/^```/ { inside = $0 == fence; next } inside' "$lib_tree/README.md"
-}
-
-refute "a line that closes the terminal" grep -E '(^|[^-])\bexit\b' <(lines sh)
-mapfile -t commands < <(lines sh | grep ^tools/install)
-lokt_start
-shell "${commands[0]}" >installed 2>&1 || fail "${commands[0]}: $(<installed)"
-check "a user's install names the upgrade of root's mount" grep -xF "    sudo '$home/.local/bin/loktfs' --upgrade $M" installed
-lokt_stop
-path=$(grep 'export PATH=' installed) || fail "it prints no line for the PATH: $(<installed)"
-removal=${commands[-1]}
-check "the manual" test -s "$home/.local/share/man/man1/lokt.1"
-
-install "$lib_tree/tests/harness/crontab" "$home/.local/bin"
+. "$lib_tree/tests/harness/terminal.sh" || exit 1
+readme=$lib_tree/README.md name=$(id -un "$user") tree=$T/home/lokt
 plain='0 3 * * *  cd /srv && /srv/backup.sh'
-shell "echo '$plain' >~/.crontab"
+mkdir -p "$tree" /etc/systemd/system
+git -C "$lib_tree" ls-files -z | tar -C "$lib_tree" --null -T - -c | tar -C "$tree" -x || skip "this is no checkout"
+trap 'terminal_end; as_user "${home-}/.local/bin/lokt" demo playground stop --dir "$tree/.lokt/demo/playground" 2>/dev/null
+	umount -l /mnt/lokt "$T/cache" 2>/dev/null' EXIT
+mkdir blocks cache
+awk '/^```/ { file = file ? "" : sprintf("blocks/%02d.%s", ++count, substr($0, 4)); next } file { print >file }' "$readme"
+[ ! -d "$UNPACKED" ] || check "the cache, where the user can reach it" mount --bind -o ro "$UNPACKED/.." cache
 
-# All but the install and the removal, from top to bottom. The mosaic is smaller, so that it ends soon.
-name=$(id -un "$user")
-typed=$(env -i -C "$tree" LD_PRELOAD="$LD_PRELOAD" HOME="$home" USER="$name" PATH="$(shell "$path; echo \"\$PATH\"")" TMPDIR="$T" PYTHONUTF8=1 \
-	python3 "$lib_tree/tests/harness/transcript.py" "$lib_tree/README.md" --skip '^tools/install|--boot|loginctl|--undo|/home/' \
-	--ignore 'lokt: (converted 1 line|the mount does not come back)' \
-	--replace '(\$ lokt demo mosaic)' '\1 --grid 8x8 --workers 8' --replace '2304 tiles' '64 tiles' \
-	--replace '\bada\b' "$name" --launcher "setpriv --reuid=$user --regid=$user --clear-groups") || fail "the README is wrong"
-same "the commands in the README" 20 "$typed"
-same "what has run" "quickstart test playground.sh" "$(xargs <"$home/ran")"
-check "the mosaic has used the mount" as_user grep -q '"name":"mosaic"' /mnt/lokt/audit.jsonl
+# machine_renew: the machine has never had Lokt. The setuid program exists only in this test's mount namespace.
+machine_renew() {
+	for directory in /mnt /run /srv /var/lib/lokt /etc/systemd/system; do
+		[ ! -d $directory ] || mount -t tmpfs -o mode=755 none $directory || fail "cannot cover $directory"
+	done
+	install -D -m 4755 "$(type -P setpriv)" /run/setuid/setpriv
+	install -D -t /run/bin "$lib_tree/tests/harness/crontab" "$(type -P etcd)"
+	printf '#!/bin/sh\nexec /run/setuid/setpriv --reuid 0 --regid 0 --clear-groups -- "$@"\n' | install /dev/stdin /run/bin/sudo
+	mkdir "$home" && echo "$plain" >"$home/.crontab"
+	chown -R "$user" "$T/home"
+}
 
-entry=$(<"$home/.crontab")
-same "the converted line" "$(lines crontab | sed -E "s,/home/ada(\S*),'$home\1',; s/backup-\w+/NAME/")" "${entry/backup-??????/NAME}"
-same "the old crontab" "600 $plain" "$(stat -c %a "$tree/crontab.old") $(<"$tree/crontab.old")"
-same "the lines of lokt-jobs(7)" "$(lines sh | grep crontab)" "$(grep 'crontab -l' "$lib_tree/tools/docs/lokt-jobs.7.md")"
-same "what cron would mail" "" "$(shell "RAN=/dev/null ${entry#*  }" 2>&1 || echo "exit $?")"
-check "the board has the job" grep -E '^backup-\w+ +ok ' <(shell "$path; lokt jobs")
-same "lokt mount starts no second mount" "Lokt already serves you at /mnt/lokt" "$(shell "$path; lokt mount" 2>&1)"
+appears() {
+	tm capture-pane -t show -pJS - >said && grep -qE -- "$1" said
+}
 
-check "--undo" shell "$path; $(lines sh | grep -e --undo)"
-same "the restored crontab" "$plain" "$(<"$home/.crontab")"
-rm "$home/.local/bin/crontab"
-check "$removal" shell "$removal"
-check "the logs stay" test -d "$home/.local/state/lokt"
-same "mounts that are left" 0 "$(grep -c ' fuse.loktfs ' /proc/self/mounts)"
-same "files that are left" "" "$(find "$home/.local" ! -type d ! -path '*/state/*')"
+awaited() {
+	wait_until 30 eval 'appears "$pattern" || ! sleep 0.1' || fail "$shell: no '$pattern' in: $(<said)"
+}
+
+# enter TEXT [OUTPUT]: pastes the text, waits for each line of the output, and then for the prompt. The screen is in $T/said.
+enter() {
+	local pattern
+	press -R \; clear-history -t show \; set-buffer "$1" \; paste-buffer -p -t show
+	press Enter
+	while read -r pattern; do
+		if [ "$pattern" = '^C' ]; then press C-c; else awaited; fi
+	done < <(sed -E "s/[][{}()*+?.|]/\\\\&/g; s/…/.*/g; s/\bada\b/$name/; s/ +/ +/g; /^\^C$/!s/^/^ ?/" <<<"${2-}")
+	pattern='^ready> *$' awaited
+}
+
+# works TEXT [OUTPUT]: the same, and no command fails, except by Ctrl-C.
+works() {
+	enter "$@"
+	refute "$shell: a command fails: $(<said)" grep -P 'FAILED (?!130)\d' said
+}
+
+# The README's example of a converted line is the user's own job, which the machine lacks.
+converted() {
+	local entry
+	entry=$(<"$home/.crontab")
+	same "the converted line" "$(sed -E "s,/home/ada(\S*),'$home\1',; s/backup-\w+/NAME/" <<<"$1")" "${entry/backup-??????/NAME}"
+	same "the old crontab" "600 $plain" "$(stat -c %a "$home/crontab.old") $(<"$home/crontab.old")"
+	enter "${entry#*  } 2>>~/log; lokt jobs; lokt why $(grep -oE 'backup-\w+' <<<"$entry")" $'backup-…failed\n…| …/srv/backup.sh'
+}
+
+# follow FILE: pastes one block. The mosaic is smaller, so that it ends soon.
+follow() {
+	local text
+	text=$(sed 's/lokt demo mosaic/& --grid 8x8 --workers 8/; s/2304 tiles/64 tiles/' "$1")
+	case ${1##*.}:$text in
+	*tools/quickstart* | *cluster=prod*) return ;;
+	crontab:*) converted "$text" ;;
+	console:*) works "$(sed -n 's/^\$ //p' <<<"$text")" "$(grep -v '^\$ ' <<<"$text")" ;;
+	*loginctl*) enter "$text" '…@reboot' ;;
+	*playground*) works "$text" && works "(cd / && PATH=/none $(sed -n 's/.*Stop with: //p' said))" ;;
+	*crontab*)
+		check "lokt-jobs(7) has the same line" grep -xF "$text" "$lib_tree/tools/docs/lokt-jobs.7.md"
+		works "$text"
+		;;
+	*'install --remove'*)
+		check "the mosaic has used the mount" as_user grep -q '"name":"mosaic"' /mnt/lokt/audit.jsonl
+		works 'lokt mount' 'Lokt already serves you at /mnt/lokt'
+		works "$text"
+		;;
+	*tools/install*)
+		lokt_start
+		works "$text" "    sudo '$home/.local/bin/loktfs' --upgrade $M"
+		lokt_stop
+		check "the manual" test -s "$home/.local/share/man/man1/lokt.1"
+		;;
+	*) works "$text" ;;
+	esac
+	pasted=$((pasted + 1))
+}
+
+tm new-session -d -s show -x 300 -y 50 cat || fail "no terminal"
+for shell in 'bash --norc' 'zsh -f'; do
+	home="$T/home/a ${shell% *} user" pasted=0
+	machine_renew
+	# The playground gets its default ports in a network namespace. A container has no USER.
+	tm respawn-pane -k -t show unshare -n sh -c 'ip link set lo up && exec "$@"' sh setpriv --reuid="$user" --regid="$user" --clear-groups \
+		env -i -C "$tree" LD_PRELOAD="$LD_PRELOAD" HOME="$home" PATH=/run/bin:/usr/bin:/bin TERM=screen LANG=C.UTF-8 \
+		CFLAGS='-O0 -fno-lto' PS1='ready> ' "$(PATH=/usr/bin:$T/cache/bin type -P "${shell% *}")" "${shell#* }"
+	sees '^ready>'
+	works "trap 'echo FAILED \$?' ERR"
+	enter $'false\ntrue' 'FAILED 1'
+	for block in blocks/*; do
+		follow "$block"
+	done
+	same "the pasted blocks" 10 $pasted
+	same "the restored crontab" "$plain" "$(<"$home/.crontab")"
+	check "the logs stay" test -d "$home/.local/state/lokt"
+	same "mounts that are left" 0 "$(grep -c ' fuse.loktfs ' /proc/self/mounts)"
+	same "files that are left" "" "$(find "$home/.local" ! -type d ! -path '*/state/*')"
+done
