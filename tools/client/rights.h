@@ -10,7 +10,7 @@
 struct caller;
 struct mount;
 
-/* A user's role under a declaration; see "Rights" in lokt(5). Each role includes the rights of the roles listed before it. */
+/* A user's role under a declaration; see "Permissions" in lokt(5). Each role includes the rights of the roles listed before it. */
 enum role {
 	ROLE_STRANGER,
 	/* The daemon is older than 0.6.0 and reports no role. It is only known that the caller is neither an admin nor the
