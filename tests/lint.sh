@@ -44,7 +44,7 @@ without() {
 
 # scripts: every file that a shell runs, but for the older ones
 scripts() {
-	search -lE '^#!(/usr)?/bin/(env )?(ba|da)?sh|^# shellcheck shell=' | without "$older" sh
+	search --exclude='*.md' -lE '^#!(/usr)?/bin/(env )?(ba|da)?sh|^# shellcheck shell=' | without "$older" sh
 }
 
 # python_files: every Python module and script, but for the older ones. A shell script may have such a #! in a later line.

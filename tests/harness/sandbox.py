@@ -29,7 +29,7 @@ def landlock(folder):
     return libc.syscall(RESTRICT_SELF, rules, 0)
 
 
-def seccomp(call, action=RET_KILL):
+def call_filter(call, action):
     load_number, jump_if_equal, answer = 0x20, 0x15, 0x06
     steps = [(load_number, 0, 0, 0), (jump_if_equal, 0, 1, int(call)), (answer, 0, 0, action), (answer, 0, 0, RET_ALLOW)]
     code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in steps))
@@ -37,8 +37,12 @@ def seccomp(call, action=RET_KILL):
     return libc.prctl(PR_SET_SECCOMP, ctypes.c_ulong(SECCOMP_MODE_FILTER), program)
 
 
+def seccomp(call):
+    return call_filter(call, RET_KILL)
+
+
 def eperm(call):
-    return seccomp(call, RET_ERRNO | errno.EPERM)
+    return call_filter(call, RET_ERRNO | errno.EPERM)
 
 
 libc.prctl(PR_SET_NO_NEW_PRIVS, *map(ctypes.c_ulong, (1, 0, 0, 0)))

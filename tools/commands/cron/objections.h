@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-/* These end a note. A note gives a step only if that step is always safe, and otherwise names the section with its conditions. */
+/* Suffixes for notes. A note gives a step only if that step is always safe, and otherwise names the section with its conditions. */
 #define SEE_JOBS(section) "; see \"" section "\" in lokt-jobs(7)"
 #define SEE_NOTES SEE_JOBS("LINES WITH A NOTE")
 
