@@ -34,7 +34,7 @@ fi
 # On a bare machine, neither command asks for packages that cannot help.
 mkdir bare && ln -s "$(type -P dirname)" "$(type -P sed)" "$(type -P cat)" bare
 printf '#!/bin/sh\necho "asked for $1"; exit 77\n' >tools/deps
-! PATH=$T/bare tools/test >said 2>&1 && [ "$(<said)" = "asked for build" ] || fail "tools/test continues without a compiler"
+! env PATH="$T/bare" tools/test >said 2>&1 && [ "$(<said)" = "asked for build" ] || fail "tools/test continues without a compiler"
 if unshare --mount true 2>/dev/null; then
 	unshare --mount sh -c 'mount --bind tools/deps /dev/fuse && mount --bind bare /sbin && PATH=$PWD/bare tools/quickstart' >said 2>&1
 	grep -q '/dev/fuse is missing' said && ! grep -q asked said || fail "the quickstart installs packages without FUSE"

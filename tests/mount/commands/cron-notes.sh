@@ -17,7 +17,7 @@ case $0 in */stop.sh | */start.sh) exit 0 ;; esac
 while [ -e slow ]; do sleep 0.05; done
 exit "$STATUS"
 END
-for job in {queue,import,fetch,send,dump,stop,save,start}.sh root; do ln -s job srv/$job; done
+for job in {queue,import,fetch,send,dump,stop,save,start}.sh root; do ln -s job "srv/$job"; done
 "$MANUAL" code lokt-jobs.7 'LINES WITH A NOTE' | sed "s,/srv/,$T/srv/,g" >section
 "$MANUAL" block lokt-jobs.7 PGPASSWORD | sed "s,/srv/,$T/srv/,g" | install -m 700 /dev/stdin srv/script
 printf '%s\n' '#!/bin/sh' "job 'a&b#c' $(printf 'x%.0s' {1..950})" | install -m 700 /dev/stdin srv/long

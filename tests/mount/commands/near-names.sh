@@ -49,7 +49,7 @@ notes 0 backup status bakcup
 # ---- the short name of converted cron jobs ----
 code 0 unfreeze @all
 for job in billing-{dcb118,run-00aa11,dcb118-web1,ffffff,daily} billings-123456; do
-	code 0 guard $job --overdue-after 1h -- true
+	code 0 guard "$job" --overdue-after 1h -- true
 done
 code 0 guard billing-000000 -- true
 hint="billing does not cover the jobs billing-dcb118, billing-dcb118-web1, billing-ffffff and 1 more;"
