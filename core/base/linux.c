@@ -54,8 +54,8 @@ bool stat_line_parse(const char *text, long hertz, struct stat_line *stat)
 	if (!at ||
 		sscanf(at,
 			") %c %d %*d %*d %*d %*d %" SCNu64
-			" %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %d %*d "
-			"%" SCNu64 " %*u %*d %*u %*u %*u %" SCNu64,
+			" %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %d %*d %" SCNu64
+			" %*u %*d %*u %*u %*u %" SCNu64,
 			&stat->state, &stat->parent, &stat->flags, &stat->threads, &start,
 			&stack) != 6)
 		return false;

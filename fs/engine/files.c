@@ -98,8 +98,8 @@ void files_clean(struct host *host)
 
 	if (kept)
 		message(LOG_WARNING,
-			"%u files were named only in lost lines of the log: their contents are "
-			"saved as %s/contents/set-aside.*",
+			"%u files were named only in lost lines of the log: "
+			"their contents are saved as %s/contents/set-aside.*",
 			kept, journal->disk.path);
 }
 

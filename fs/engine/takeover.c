@@ -32,8 +32,8 @@ static void lease_lose(struct taking *taking, const struct record *lease)
 
 	host_step(taking->other, &event);
 	message(LOG_ERR,
-		"the lease %s of %s is lost: the lock was already held when the log in %s "
-		"appeared; take the lease again",
+		"the lease %s of %s is lost: the lock was already held when the log in %s appeared; "
+		"take the lease again",
 		lease->names, lease->owner, taking->host->journal.disk.path);
 }
 
@@ -126,8 +126,8 @@ static int state_join(struct host *host, struct host *other, uint64_t above)
 
 	if (has_holders(other, &host->journal)) {
 		message(LOG_ERR,
-			"cannot use the log that appeared in %s: processes of an earlier mount may "
-			"still hold locks in it; restart loktfs to use it",
+			"cannot use the log that appeared in %s: "
+			"processes of an earlier mount may still hold locks in it; restart loktfs to use it",
 			host->journal.disk.path);
 		return EEXIST;
 	}
@@ -141,8 +141,8 @@ static int state_join(struct host *host, struct host *other, uint64_t above)
 		return ENOMEM;
 	host_flush(other);
 	message(LOG_WARNING,
-		"switched to the log that appeared in %s, with its leases (%u), freezes (%u) and "
-		"files (%u); of two files with the same name the one of this mount stayed (%u)",
+		"switched to the log that appeared in %s, with its leases (%u), freezes (%u) and files (%u); "
+		"of two files with the same name the one of this mount stayed (%u)",
 		host->journal.disk.path, taking.leases, taking.freezes, taking.files.taken,
 		taking.files.left);
 	return 0;

@@ -90,10 +90,9 @@ static void uplink_start(struct host *host, const struct settings *settings, int
 {
 	if (host->journal.restored && signal < 0)
 		message(LOG_NOTICE,
-			"restored has no effect in a cluster: etcd has the tokens, and a host with "
-			"a "
-			"newer state directory notices when etcd is restored; if all were restored "
-			"together, run lokt export | lokt import -");
+			"restored has no effect in a cluster: "
+			"etcd has the tokens, and a host with a newer state directory notices when etcd is restored; "
+			"if all were restored together, run lokt export | lokt import -");
 	removed_clean(host);
 	host_configure(host, settings);
 }
@@ -261,12 +260,13 @@ const struct backend backend_cluster = {
 	.log_has_gaps = true,
 	.words = {.timed_out = "the cluster did not commit the request",
 		.lost = "its TTL passed, somebody broke it, or this host was cut off",
-		.loading = "this host has not read the cluster's state from etcd yet; see lokt "
-			   "doctor",
+		.loading =
+			"this host has not read the cluster's state from etcd yet; see lokt doctor",
 		.unlogged =
 			"the cluster did not commit this in time, and a change may still happen; "
 			"see lokt status --hosts",
-		.too_big = "it would be longer than max_file_size, or etcd takes no request of "
-			   "that size; raise that option, or etcd's --max-request-bytes",
+		.too_big =
+			"it would be longer than max_file_size, or etcd takes no request of that size; "
+			"raise that option, or etcd's --max-request-bytes",
 		.full = "etcd is almost"},
 };

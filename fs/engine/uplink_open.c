@@ -139,16 +139,14 @@ static bool member_load(struct host *host, const char *name, bool again)
 
 	if (err == 0 && strcmp(member->name, name) != 0) {
 		message(LOG_ERR,
-			"cannot join %s: %s belongs to the cluster %s; check cluster=, or give "
-			"another state=, and move leases and files with lokt export and lokt "
-			"import",
+			"cannot join %s: %s belongs to the cluster %s; "
+			"check cluster=, or give another state=, and move leases and files with lokt export and lokt import",
 			name, path, member->name);
 	} else if (err == 0) {
 		return true;
 	} else if (err != ENOENT && !again) {
 		message(LOG_ERR,
-			"cannot read %s/cluster: %s; give an empty state=, since etcd has all "
-			"locks and files",
+			"cannot read %s/cluster: %s; give an empty state=, since etcd has all locks and files",
 			path, strerror(err));
 	} else {
 		*member = (struct member){0};
@@ -246,8 +244,8 @@ static bool join_await(struct host *host, bool background)
 	uplink_await(host, CLUSTER_SERVING, JOIN_SYNC_MS, JOIN_SYNC_MS);
 	if (hosts_settings(host->engine)->rules == 1)
 		message(LOG_NOTICE,
-			"%s needs etcd's history while %s has a session with an older loktfs; stay "
-			"mounted and do not compact etcd until lokt doctor no longer warns of that",
+			"%s needs etcd's history while %s has a session with an older loktfs; "
+			"stay mounted and do not compact etcd until lokt doctor no longer warns of that",
 			host->uplink->member.name, cluster_oldest_host(host->uplink->cluster));
 	return true;
 }
@@ -270,8 +268,8 @@ static bool tokens_raise(struct host *host, uint64_t floor)
 	if (!tokens_lag(host))
 		return true;
 	message(LOG_ERR,
-		"cannot join %s: its tokens did not move above those of this single host; upgrade "
-		"any host of version 0.1.0, and mount again",
+		"cannot join %s: its tokens did not move above those of this single host; "
+		"upgrade any host of version 0.1.0, and mount again",
 		host->uplink->member.name);
 	return false;
 }

@@ -39,8 +39,7 @@ static void lines_account(struct journal *journal)
 	backlog_advance(copier->backlog, copier->job.from);
 	if (err != 0 && err != journal->write_err)
 		message(LOG_ERR,
-			"cannot write the log in %s: %s; locks still work, but this host's audit "
-			"may miss events",
+			"cannot write the log in %s: %s; locks still work, but this host's audit may miss events",
 			journal->disk.path, strerror(err));
 	if (copier->stalled && err == 0)
 		message(LOG_NOTICE, "the disk of %s responds again", journal->disk.path);
@@ -125,8 +124,8 @@ void journal_copy(struct journal *journal, const char *lines, size_t len,
 
 	if (!added && !copier->dropped)
 		message(LOG_ERR,
-			"this host's audit misses events: the disk of %s is too far behind; locks "
-			"still work, and other hosts have those events",
+			"this host's audit misses events: the disk of %s is too far behind; "
+			"locks still work, and other hosts have those events",
 			journal->disk.path);
 	copier->dropped = !added;
 	journal->chain.head = *head;
@@ -154,8 +153,8 @@ void journal_copy_run(struct journal *journal, uint64_t now_ns)
 		copier->stalled = true;
 		journal->sealed += copier->awaited; /* some readers give up now */
 		message(LOG_WARNING,
-			"the disk of %s does not respond; locks still work, and this host keeps "
-			"its audit in memory meanwhile; check that disk",
+			"the disk of %s does not respond; "
+			"locks still work, and this host keeps its audit in memory meanwhile; check that disk",
 			journal->disk.path);
 	}
 	if (!copier->lent && copier->awaited) { /* the readers try again */

@@ -149,8 +149,7 @@ void copy_job_run(void *context)
 	}
 	if (job->saves && (err = member_write(disk->dir, &job->member)) != 0)
 		message(LOG_ERR,
-			"cannot write %s/cluster: %s; the next mount may need an empty state "
-			"directory",
+			"cannot write %s/cluster: %s; the next mount may need an empty state directory",
 			disk->path, strerror(err));
 }
 

@@ -39,9 +39,8 @@ bool journal_open(
 		return false;
 	if (member_read(journal->disk.dir, &member) == 0) {
 		message(LOG_ERR,
-			"cannot use %s alone: it belongs to a host of a cluster; mount with "
-			"cluster=%s; to leave the cluster, run lokt export there, and lokt import "
-			"on a mount with another state=",
+			"cannot use %s alone: it belongs to a host of a cluster; mount with cluster=%s; "
+			"to leave the cluster, run lokt export there, and lokt import on a mount with another state=",
 			state, member.name);
 	} else if (recover(&journal->disk, &known, &journal->engine, &journal->chain,
 			   &journal->found)) {

@@ -90,19 +90,16 @@ static bool log_is_idle(int dir, const char *state, const char *cluster, uint64_
 
 	if (err != 0)
 		message(LOG_ERR,
-			"cannot join %s: %s has the log of a single host, which cannot be read "
-			"(%s); "
+			"cannot join %s: %s has the log of a single host, which cannot be read (%s); "
 			"mount it once without cluster=, or join with another state=",
 			cluster, state,
 			err == EBADMSG ? "damaged, or of a newer format" : strerror(err));
 	else if (live.holders + live.freezes + live.cooldowns + live.files + live.watches > 0)
 		message(LOG_ERR,
-			"cannot join %s: %s has the leases and files of a single host (holds "
-			"%" PRIu64 ", leases %" PRIu64 ", freezes %" PRIu64 ", cooldowns %" PRIu64
+			"cannot join %s: %s has the leases and files of a single host (holds %" PRIu64
+			", leases %" PRIu64 ", freezes %" PRIu64 ", cooldowns %" PRIu64
 			", files %" PRIu64 ", watches %" PRIu64
-			"); mount it without cluster= and end or remove those, also in declared/, "
-			"or "
-			"run lokt export, then join with another state= and run lokt import",
+			"); mount it without cluster= and end or remove those, also in declared/, or run lokt export, then join with another state= and run lokt import",
 			cluster, state, live.holders - live.leases, live.leases, live.freezes,
 			live.cooldowns, live.files, live.watches);
 	else

@@ -70,8 +70,8 @@ static bool member_add(struct client *client, struct failure *failure)
 		.tag = member->index};
 	if (!address_parse(&transport->address, text, certificates))
 		return failure_set(failure, ETCD_REFUSED,
-			"cannot use etcd=%.*s%s: not an address; write https://HOST:PORT or "
-			"http://HOST:PORT, with IPv6 in brackets",
+			"cannot use etcd=%.*s%s: not an address; "
+			"write https://HOST:PORT or http://HOST:PORT, with IPv6 in brackets",
 			shown, text, text[shown] ? "..." : "");
 	if (transport->address.tls)
 		return tls_check(options, failure);

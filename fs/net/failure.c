@@ -4,8 +4,8 @@
 #include <stdio.h>
 
 const struct failure failure_full = {ETCD_FULL,
-	"its quota is reached; raise --quota-backend-bytes or run `etcdctl compact` and "
-	"`etcdctl defrag`, then `etcdctl alarm disarm`"};
+	"its quota is reached; "
+	"raise --quota-backend-bytes or run `etcdctl compact` and `etcdctl defrag`, then `etcdctl alarm disarm`"};
 const struct failure failure_leaderless = {ETCD_UNAVAILABLE,
 	"it has no leader; check that a majority of the members is running and connected"};
 const struct failure failure_late = {
@@ -29,8 +29,7 @@ static const struct {
 	{"user name is empty", ETCD_REFUSED,
 		"it requires a user; mount with user= and password_file="},
 	{"permission denied", ETCD_REFUSED,
-		"permission denied; mount with a user= whose role may read and write the prefix "
-		"lokt/"},
+		"permission denied; mount with a user= whose role may read and write the prefix lokt/"},
 };
 
 /* The words of etcd, of gRPC in etcd or in its proxy, and of HTTP proxies. */
@@ -63,16 +62,14 @@ void failure_from_etcd(struct failure *failure, enum etcd_kind kind, const char 
 	/* Compaction needs root since 3.4.42, 3.5.28 and 3.6.9. */
 	if (kind == ETCD_COMPACT && strstr(message, "permission denied")) {
 		failure_set(failure, ETCD_REFUSED,
-			"this version lets only root compact, so it may fill up; grant this user "
-			"the role root, or mount with compact=no and use etcd's auto-compaction "
-			"once no cluster of an older loktfs needs its history");
+			"this version lets only root compact, so it may fill up; "
+			"grant this user the role root, or mount with compact=no and use etcd's auto-compaction once no cluster of an older loktfs needs its history");
 		return;
 	}
 	for (size_t i = 0; i < sizeof(too_large) / sizeof(*too_large); i++) {
 		if (strcasestr(message, too_large[i])) {
 			failure_set(failure, ETCD_TOO_LARGE,
-				"the request is too large; allow 1.5 MiB in etcd's "
-				"--max-request-bytes, and in any proxy");
+				"the request is too large; allow 1.5 MiB in etcd's --max-request-bytes, and in any proxy");
 			return;
 		}
 	}

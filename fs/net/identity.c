@@ -199,8 +199,8 @@ struct failure identity_failure(const struct member *member)
 	if (chosen && !chosen_may_answer(client))
 		failure_set(&failure, ETCD_UNAVAILABLE,
 			"it belongs to another etcd cluster (id %" PRIx64 ", not %" PRIx64
-			"), and no member of that one answers; bring those back, or if they are "
-			"lost, keep this member and see FAILURES in lokt-cluster(7)",
+			"), and no member of that one answers; "
+			"bring those back, or if they are lost, keep this member and see FAILURES in lokt-cluster(7)",
 			member->peer.cluster, chosen);
 	else if (chosen)
 		failure_set(&failure, ETCD_UNAVAILABLE,
@@ -210,13 +210,12 @@ struct failure identity_failure(const struct member *member)
 	else if (votes_count(client, member->peer.cluster) + votes_count(client, 0) ==
 		distinct_count(client))
 		failure_set(&failure, ETCD_UNAVAILABLE,
-			"too few of the given members answer to tell that it belongs to the same "
-			"etcd; check each etcd= and the network");
+			"too few of the given members answer to tell that it belongs to the same etcd; "
+			"check each etcd= and the network");
 	else
 		failure_set(&failure, tied ? ETCD_REFUSED : ETCD_UNAVAILABLE,
 			"the members belong to different etcd clusters (this one to %" PRIx64
-			"), and none has a majority; give all members of one cluster as etcd=, and "
-			"no other",
+			"), and none has a majority; give all members of one cluster as etcd=, and no other",
 			member->peer.cluster);
 	return failure;
 }

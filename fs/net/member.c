@@ -214,8 +214,7 @@ static void connection_check(struct member *member)
 		return;
 	member->silences += transport->connected && patience(member) <= PATIENCE_STEPS * SILENT_NS;
 	failure_set(&member->grpc.transport.failure, ETCD_UNAVAILABLE,
-		"it does not respond; check that etcd is running and reachable, and has a "
-		"quorum");
+		"it does not respond; check that etcd is running and reachable, and has a quorum");
 }
 
 void member_run(struct member *member, bool event)

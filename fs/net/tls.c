@@ -230,8 +230,7 @@ static bool own_certificate_fail(const struct tls *tls, struct failure *failure)
 		return failure_set(failure, ETCD_REFUSED,
 			"a CA of the client certificate %s has expired; renew that CA", file);
 	return failure_set(failure, ETCD_REFUSED,
-		"it rejects the client certificate %s; use one that its --trusted-ca-file has "
-		"signed for clients",
+		"it rejects the client certificate %s; use one that its --trusted-ca-file has signed for clients",
 		file);
 }
 

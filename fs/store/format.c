@@ -63,8 +63,8 @@ bool format_check(int dir, const char *path)
 	else if (format > RECORD_FORMAT)
 		message(LOG_ERR,
 			"cannot use the log in %s: it has format %" PRIu64
-			", and loktfs " LOKT_VERSION " reads formats up to %d; use the newer "
-			"loktfs that wrote it (nothing was changed)",
+			", and loktfs " LOKT_VERSION
+			" reads formats up to %d; use the newer loktfs that wrote it (nothing was changed)",
 			path, format, RECORD_FORMAT);
 	free(segments);
 	return read && format <= RECORD_FORMAT;

@@ -100,8 +100,7 @@ void mark_write(const char *path)
 		err = file_replace(dir, NAME, NAME ".new", line);
 	if (err != 0)
 		message(LOG_WARNING,
-			"cannot mark %s as this machine's: %s; if machines share it, give each its "
-			"own state=DIR",
+			"cannot mark %s as this machine's: %s; if machines share it, give each its own state=DIR",
 			path, strerror(err));
 	file_close(&dir);
 }

@@ -118,8 +118,7 @@ static void remains_say(int dir, const char *mountpoint, int pid)
 	if (socket_device(dir, device)) {
 		if (mountpoint_seen(getpid(), device, at)) {
 			message(LOG_ERR,
-				"cannot mount at %s: its daemon still serves that mount at %s; end "
-				"it with fusermount3 -u %s",
+				"cannot mount at %s: its daemon still serves that mount at %s; end it with fusermount3 -u %s",
 				mountpoint, at, word_quote((char[WORD_QUOTED]){0}, at));
 			return;
 		}
@@ -131,8 +130,8 @@ static void remains_say(int dir, const char *mountpoint, int pid)
 	if (pid > 0)
 		snprintf(stop, sizeof(stop), ": kill %d", pid);
 	message(LOG_ERR,
-		"cannot mount at %s: the previous mount is still in use by %s; end them, or stop "
-		"the daemon of that mount%s",
+		"cannot mount at %s: the previous mount is still in use by %s; "
+		"end them, or stop the daemon of that mount%s",
 		mountpoint, users, stop);
 }
 
@@ -146,9 +145,8 @@ void occupant_refuse(int dir, const char *path, const char *mountpoint)
 		snprintf(pid, sizeof(pid), " (pid %d)", occupant.pid);
 	if (occupant.pid <= 0 && mark_judge(path, &mark) < MARK_OURS)
 		message(LOG_ERR,
-			"the state directory %s is in use by loktfs on %s; stop that daemon, or "
-			"give "
-			"-o state=DIR for separate locks",
+			"the state directory %s is in use by loktfs on %s; "
+			"stop that daemon, or give -o state=DIR for separate locks",
 			path, mark.host);
 	else if (mountpoint && strcmp(mountpoint, occupant.mountpoint) == 0)
 		remains_say(dir, mountpoint, occupant.pid);

@@ -47,11 +47,11 @@ bool cluster_options_check(struct options *options)
 	const char *mistake = NULL;
 
 	if (!uplink->cluster && (options->needs_cluster || uplink->keeps_history))
-		mistake = "missing cluster=NAME: the options for many hosts need it; give the same "
-			  "name on each host";
+		mistake =
+			"missing cluster=NAME: the options for many hosts need it; give the same name on each host";
 	else if (uplink->cluster && !uplink->client.members)
-		mistake = "missing etcd=URL: cluster= needs it; give each member, as in "
-			  "etcd=https://e1:2379,etcd=https://e2:2379";
+		mistake = "missing etcd=URL: cluster= needs it; "
+			  "give each member, as in etcd=https://e1:2379,etcd=https://e2:2379";
 	else if (uplink->ttl_ms < TTL_LEAST_MS || uplink->ttl_ms > TTL_MOST_MS)
 		mistake = "invalid value for the option session_ttl; use 1s to 1h";
 	if (mistake)
@@ -85,8 +85,8 @@ bool cluster_address_check(const char *list)
 			address_is_whole(list))
 			return true; /* the @ belongs to a later option */
 	message(LOG_ERR,
-		"cannot use etcd=: an address takes no user or password; write "
-		"etcd=URL,user=NAME,password_file=FILE");
+		"cannot use etcd=: an address takes no user or password; "
+		"write etcd=URL,user=NAME,password_file=FILE");
 	return false;
 }
 

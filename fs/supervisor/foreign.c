@@ -19,8 +19,8 @@ static const struct rule {
 	{"remount", FOREIGN_REFUSED,
 		"the options of a running mount cannot change; unmount it, then mount it again"},
 	{"drop_privileges", FOREIGN_REFUSED,
-		"loktfs cannot run with drop_privileges: it starts servers and finds holders with "
-		"the rights of its user; mount without that option"},
+		"loktfs cannot run with drop_privileges: "
+		"it starts servers and finds holders with the rights of its user; mount without that option"},
 	/* The flags of etcdctl and etcd. */
 	{"endpoint*=*", FOREIGN_REFUSED,
 		"unknown option for etcd's members; write etcd=URL,etcd=URL"},

@@ -41,13 +41,12 @@ static void advise(const struct options *options, const struct served *served, b
 		snprintf(command, sizeof(command), "loktfs -o state=%s %s", state, mountpoint);
 	if (refused)
 		message(LOG_ERR,
-			"cannot mount at %s without state=: it was served from %s, %s; mount it "
-			"with %s, or give -o state=%s to start without those locks",
+			"cannot mount at %s without state=: it was served from %s, %s; "
+			"mount it with %s, or give -o state=%s to start without those locks",
 			mountpoint, state, finding, command, ours);
 	else
 		message(LOG_WARNING,
-			"%s was served from %s, %s; now using %s%s; to go back, unmount and mount "
-			"it with %s",
+			"%s was served from %s, %s; now using %s%s; to go back, unmount and mount it with %s",
 			mountpoint, state, finding, ours,
 			*served->cluster ? "" : ", with other tokens and files", command);
 }
@@ -128,9 +127,9 @@ static bool neighbour_warn(const struct options *options, const struct served *s
 		return true;
 	word_quote(words[0], options->mountpoint);
 	message(LOG_WARNING,
-		"%s has its own locks at %s; those of this machine are separate, unless both join "
-		"a cluster (see lokt-cluster(7)); if that was this machine, unmount and claim its "
-		"locks: lokt mount %s -o state=%s",
+		"%s has its own locks at %s; "
+		"those of this machine are separate, unless both join a cluster (see lokt-cluster(7)); "
+		"if that was this machine, unmount and claim its locks: lokt mount %s -o state=%s",
 		served->mark.host, words[0], words[0], word_quote(words[1], served->state));
 	return false;
 }

@@ -109,9 +109,8 @@ static bool state_find(const struct options *options, char state[PATH_MAX])
 		return true;
 	word_quote(words[0], options->mountpoint);
 	message(LOG_ERR,
-		"cannot tell whether the locks of %s are this machine's: they are from %s, in a "
-		"shared folder; to claim them: lokt mount %s -o state=%s; for separate locks: lokt "
-		"mount %s -o state=%s",
+		"cannot tell whether the locks of %s are this machine's: they are from %s, in a shared folder; "
+		"to claim them: lokt mount %s -o state=%s; for separate locks: lokt mount %s -o state=%s",
 		words[0], last->mark.host, words[0], word_quote(words[1], last->state), words[0],
 		word_quote(words[2], state));
 	return false;

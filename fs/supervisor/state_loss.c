@@ -76,14 +76,14 @@ static bool loss_report(
 
 	if (err != 0)
 		message(LOG_ERR,
-			"cannot mount at %s: its state directory %s %s, and tokens cannot be made "
-			"to jump: %s; restore the directory, or make it writable",
+			"cannot mount at %s: its state directory %s %s, and tokens cannot be made to jump: %s; "
+			"restore the directory, or make it writable",
 			options->mountpoint, options->state, loss_cause(loss), strerror(err));
 	else
 		message(LOG_WARNING,
-			"%s was served before, but its state directory %s %s: earlier holds, "
-			"leases, "
-			"freezes and files may be lost, and tokens jump to %" PRIu64 "; %s",
+			"%s was served before, but its state directory %s %s: "
+			"earlier holds, leases, freezes and files may be lost, and tokens jump to %" PRIu64
+			"; %s",
 			options->mountpoint, options->state, loss_cause(loss), token,
 			loss_advice(loss));
 	return err == 0;

@@ -81,8 +81,7 @@ struct fuse_session *libfuse_mount(const struct libfuse_setup *setup, const char
 static void library_blame(const char *what, const char *why)
 {
 	message(LOG_ERR,
-		"cannot serve with libfuse %s: %s (%s); install another version of libfuse or of "
-		"loktfs",
+		"cannot serve with libfuse %s: %s (%s); install another version of libfuse or of loktfs",
 		fuse_pkgversion(), what, why);
 }
 

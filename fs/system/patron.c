@@ -26,8 +26,7 @@ static bool is_shell(int32_t pid)
 struct process_id proc_patron(int32_t pid)
 {
 	static const char helpers[] =
-		" mkdir ln link touch mktemp cp mv install tee cat date busybox "
-		"lockfile dotlockfile lockfile-create shlock ";
+		" mkdir ln link touch mktemp cp mv install tee cat date busybox lockfile dotlockfile lockfile-create shlock ";
 	const uint64_t forked = 0x40; /* PF_FORKNOEXEC */
 	struct stat_line stat, parent;
 

@@ -43,14 +43,11 @@ const char *saved_fault(const char *line, size_t len)
 	if (strstr(line, "}\r"))
 		return "its lines end with CR alone; convert those to LF";
 	if (strcmp(line, "{") == 0 || begins(line, "[") || strstr(line, "\"h\": "))
-		return "the JSON was reformatted, and hashes cover the exact bytes; verify an "
-		       "unchanged copy";
+		return "the JSON was reformatted, and hashes cover the exact bytes; verify an unchanged copy";
 	if (begins(line, "{\"event\":\"missed\""))
-		return "the reader that saved this stream missed lines here; verify each part "
-		       "alone";
+		return "the reader that saved this stream missed lines here; verify each part alone";
 	if (len > 0 && *line != '{')
-		return "it does not end with its hash, and is no JSON event; verify an unchanged "
-		       "copy of audit.jsonl";
+		return "it does not end with its hash, and is no JSON event; verify an unchanged copy of audit.jsonl";
 	if (strstr(line, "\"h\":\""))
 		return "it does not end with its hash: members were reordered, or text was added";
 	return "it does not end with its hash";

@@ -169,8 +169,7 @@ static int path_refuse(const char *text)
 		hint = "; give the name alone: ";
 		name = meant.name;
 	} else if (kind == TARGET_FOREIGN) {
-		hint = "; give the name that its jobs use, or move the file to "
-		       "run/: " ADVICE_LOCK_FILES;
+		hint = "; give the name that its jobs use, or move the file to run/: " ADVICE_LOCK_FILES;
 	}
 	say("'%s' is not a name, nor a file in run/ or files/ of a lokt mount%s%s", text, hint,
 		name);
@@ -278,16 +277,14 @@ bool target_redirect(const char *command, const char *text, const char *where)
 		return true;
 	word_quote(word, target.path);
 	if (strcmp(command, "unlock") == 0)
-		say("cannot unlock %s: a file has no lease, and only its holder can unlock it; to "
-		    "break the lock: lokt unlock --force %s",
+		say("cannot unlock %s: a file has no lease, and only its holder can unlock it; to break the lock: "
+		    "lokt unlock --force %s",
 			target.name, word);
 	else if (strcmp(command, "renew") == 0)
-		say("cannot renew %s: a lock on a file does not expire; to see its holder: lokt "
-		    "status %s",
+		say("cannot renew %s: a lock on a file does not expire; to see its holder: lokt status %s",
 			target.name, word);
 	else
-		say("cannot %s %s: lokt %s takes a name like deploy; to lock the file: flock %s "
-		    "COMMAND",
+		say("cannot %s %s: lokt %s takes a name like deploy; to lock the file: flock %s COMMAND",
 			command, target.name, command, word);
 	return true;
 }

@@ -15,9 +15,9 @@ int name_main(int argc, char **argv)
 		.synopsis = "TEXT",
 		EXAMPLE("run one build of each branch at a time.",
 			"lokt guard \"$(lokt name \"${BRANCH:?}\")\" -- ./build.sh"),
-		.about = "Prints a valid name for TEXT, and needs no mount. A valid name stays as "
-			 "it is.\n"
-			 "Any other text is sanitized and gets a short hash.\n",
+		.about =
+			"Prints a valid name for TEXT, and needs no mount. A valid name stays as it is.\n"
+			"Any other text is sanitized and gets a short hash.\n",
 		.operands = argv,
 		.noperands = 1};
 	char name[NAME_TEXT];

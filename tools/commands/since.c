@@ -126,8 +126,7 @@ bool since_take(struct args *args, const char *where, int64_t *ms)
 		taken = 0;
 	if (taken < 0 || (taken == 0 && unit_is_left(args, where))) {
 		args_refuse(args,
-			"--since takes a time like 10m ago, 60d, yesterday, 18:00, 20260128, "
-			"2026-01-28T20:15:12Z or @1769631312, not '%s%s%s'",
+			"--since takes a time like 10m ago, 60d, yesterday, 18:00, 20260128, 2026-01-28T20:15:12Z or @1769631312, not '%s%s%s'",
 			args->begun, taken ? "" : " ", taken ? "" : *words);
 		return false;
 	}
@@ -144,8 +143,7 @@ bool within_take(struct args *args, const char *where, int64_t *ms)
 		taken = 0;
 	if (*ms > (int64_t)PERIOD_MAX_MS || (taken == 0 && unit_is_left(args, where))) {
 		args_refuse(args,
-			"--within takes a duration like 90m, 1 day or 32d (up to 400 days), not "
-			"'%s %s'",
+			"--within takes a duration like 90m, 1 day or 32d (up to 400 days), not '%s %s'",
 			args->begun, *words);
 		return false;
 	}

@@ -246,8 +246,8 @@ static void absence_print(const struct inquiry *inquiry, const cJSON *record)
 	if (failed_earlier(record))
 		from_ms = record_time_ms(record, "last_success_ts");
 	if (inquiry->homeless)
-		prose(LABEL "was not kept: your home folder is missing or is another user's; set "
-			    "HOME to a folder of your own, for the job and here\n");
+		prose(LABEL "was not kept: your home folder is missing or is another user's; "
+			    "set HOME to a folder of your own, for the job and here\n");
 	if (systemd_runs())
 		command_print("may be in the journal",
 			journal_command(from_ms, record_time_ms(last, "ended_ts"),

@@ -133,8 +133,8 @@ void lease_host_warn(
 	cJSON *line = *label ? NULL : json_parse(lease->line);
 
 	if (host_is_other(mount, line))
-		say("%s: %s a lease that was taken on %s; to keep the leases of hosts apart, give "
-		    "each a label with --owner",
+		say("%s: %s a lease that was taken on %s; "
+		    "to keep the leases of hosts apart, give each a label with --owner",
 			names_text(line), done, host_of(line));
 	cJSON_Delete(line);
 }

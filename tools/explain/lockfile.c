@@ -163,8 +163,7 @@ static bool file_judge(
 			clues->pid);
 	if (past == PAST_UNKNOWN && json_is(file, "type", "file"))
 		return decide(lockfile, USE_FREE,
-			"it is not locked; it is stale only if a program takes its existence for "
-			"the lock");
+			"it is not locked; it is stale only if a program takes its existence for the lock");
 	return decide(
 		lockfile, USE_STALE, "the process that made it has ended, and none has it open");
 }

@@ -44,8 +44,7 @@ void removed_print(const cJSON *status, const char *indent)
 {
 	json_each(lock, status, "removed")
 		if (json_object(lock, "holder"))
-			prose("%sa removed file of this name is still %s; that does not lock a "
-			      "new file\n",
+			prose("%sa removed file of this name is still %s; that does not lock a new file\n",
 				indent, obstacle_text(lock));
 }
 
@@ -67,8 +66,8 @@ void lost_print(const cJSON *status, const char *indent)
 		const int64_t waiting = json_int(item, "waiters", 0);
 		const char *part = *slots_text(&lost) ? slots_text(&lost) : ranges_text(item);
 
-		prose("%s%s%s lost its %slock on %s with the session and has not unlocked it; this "
-		      "host keeps other %s out%s\n",
+		prose("%s%s%s lost its %slock on %s with the session and has not unlocked it; "
+		      "this host keeps other %s out%s\n",
 			indent, process_text(&lost),
 			lost.dead ? " (ended; another process has its descriptor)" : "",
 			lost.shared ? "shared " : "",

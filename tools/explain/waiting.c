@@ -67,8 +67,7 @@ static bool wait_say(const struct mount *mount, enum deed deed, const struct req
 	if (found && (!own || (!*request->owner && host_is_other(mount, own))))
 		say("%s is %s; waiting", name, text);
 	else if (found && deed == DEED_LEASE && !request->reenter && *request->owner)
-		say("%s is %s; waiting for the lease of your own label %s; to renew that one "
-		    "instead, add --reenter",
+		say("%s is %s; waiting for the lease of your own label %s; to renew that one instead, add --reenter",
 			name, text, caller.owner);
 	else if (found)
 		say("%s is %s; waiting for your own lease%s; release it with: %s unlock %s%s%s",
@@ -115,12 +114,11 @@ static bool ancestor_say(const struct mount *mount, enum deed deed, const char *
 	queue_cut(status, waiter);
 	if (ancestor)
 		say("%s is %s; waiting, but this command's own ancestor (pid %" PRId64
-		    ") holds the "
-		    "lock, and may be waiting for this command%s",
+		    ") holds the lock, and may be waiting for this command%s",
 			name, obstacle_text(status), ancestor,
-			deed == DEED_HOLD ? "; guard --reenter runs under that hold, given the "
-					    "same mode and enough slots"
-					  : "");
+			deed == DEED_HOLD
+				? "; guard --reenter runs under that hold, given the same mode and enough slots"
+				: "");
 	cJSON_Delete(status);
 	return ancestor != 0;
 }

@@ -72,8 +72,8 @@ static _Noreturn void daemon_run(const char *dir)
 		execl(program, "loktfs", "-f", "-o", "fsname=" MOUNT_DEMO ",state=" STATE, POINT,
 			(char *)NULL);
 	fprintf(stderr,
-		"no loktfs beside this program, in PATH or in /usr/sbin: install it, or "
-		"choose a mount with --mount DIR\n");
+		"no loktfs beside this program, in PATH or in /usr/sbin: "
+		"install it, or choose a mount with --mount DIR\n");
 	_exit(1);
 }
 

@@ -39,8 +39,7 @@ static void vote_note(struct cluster *cluster, struct session *sender, const str
 static void minority_leave(struct cluster *cluster)
 {
 	cluster_say(cluster, LOG_CRIT,
-		"this host has left %s, and its locks are lost: its audit log differs from that of "
-		"most hosts; "
+		"this host has left %s, and its locks are lost: its audit log differs from that of most hosts; "
 		"check its memory and its version of loktfs, then mount again",
 		cluster->config.name);
 	audit_flush(cluster);

@@ -81,10 +81,10 @@ void checks_loaded(struct cluster *cluster, bool restored)
 		return;
 	cluster->checks->suspects.count = 0;
 	cluster_say(cluster, LOG_ERR,
-		"etcd was restored from a backup: all locks of %s are lost, and leases, freezes "
-		"and files are as in that backup; new locks are granted after the longest "
-		"session_ttl. If "
-		"nobody has restored it, its members differ: see lokt-cluster(7)",
+		"etcd was restored from a backup: "
+		"all locks of %s are lost, and leases, freezes and files are as in that backup; "
+		"new locks are granted after the longest session_ttl. "
+		"If nobody has restored it, its members differ: see lokt-cluster(7)",
 		cluster->config.name);
 	own_lose(cluster, NULL);
 	restore_remember(cluster);

@@ -63,9 +63,9 @@ static void clone_become(struct cluster *cluster)
 {
 	cluster->config.card.id = clone_id(&cluster->config.card);
 	cluster_say(cluster, LOG_WARNING,
-		"this host has a new id in %s: another machine has used the old one, so the state "
-		"directory was copied or is an older backup; give each clone an empty state "
-		"directory and a host name of its own",
+		"this host has a new id in %s: "
+		"another machine has used the old one, so the state directory was copied or is an older backup; "
+		"give each clone an empty state directory and a host name of its own",
 		cluster->config.name);
 }
 

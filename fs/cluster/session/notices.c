@@ -45,8 +45,8 @@ static void settings_announce(struct cluster *cluster)
 			(which == LIMIT_JOBS && !rules_of(cluster->machine)->jobs))
 			continue;
 		snprintf(text, sizeof(text),
-			"this mount changes %s from %s to %s on all hosts of %s; a mount that sets "
-			"no limit and no deadlock_timeout keeps the cluster's",
+			"this mount changes %s from %s to %s on all hosts of %s; "
+			"a mount that sets no limit and no deadlock_timeout keeps the cluster's",
 			name, before, after, cluster->config.name);
 		cluster->ops.say(cluster->ops.context, LOG_WARNING, text);
 	}
@@ -69,12 +69,10 @@ void options_announce(struct cluster *cluster)
 		settings_announce(cluster);
 	if (cluster->config.ephemeral && !rules_of(cluster->machine)->departures)
 		cluster_say(cluster, LOG_WARNING,
-			"the option ephemeral has no effect yet: %s runs an older loktfs; upgrade "
-			"all hosts",
+			"the option ephemeral has no effect yet: %s runs an older loktfs; upgrade all hosts",
 			cluster_oldest_host(cluster));
 	if (sets_max_jobs(cluster) && !rules_of(cluster->machine)->jobs)
 		cluster_say(cluster, LOG_WARNING,
-			"the option max_jobs has no effect: %s runs an older loktfs; upgrade all "
-			"hosts, then mount again",
+			"the option max_jobs has no effect: %s runs an older loktfs; upgrade all hosts, then mount again",
 			cluster_oldest_host(cluster));
 }

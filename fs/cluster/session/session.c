@@ -62,9 +62,9 @@ void own_expire(struct cluster *cluster)
 {
 	if (cluster->membership->deadline_ns && is_due(cluster, cluster->membership->deadline_ns))
 		own_lose(cluster,
-			cluster->trouble[0] ? cluster->trouble
-					    : "nothing was committed within session_ttl; check "
-					      "etcd's quorum and the network");
+			cluster->trouble[0]
+				? cluster->trouble
+				: "nothing was committed within session_ttl; check etcd's quorum and the network");
 }
 
 void own_update(struct cluster *cluster)

@@ -54,9 +54,8 @@ void quota_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	if (quota->warned && !warned)
 		cluster_say(cluster, LOG_WARNING,
 			"etcd is filling up: %" PRIu64 " of %" PRIu64
-			" MiB are in use, and from %d%% on writes to "
-			"files fail; remove files, compact it if no host does, or raise its "
-			"--quota-backend-bytes",
+			" MiB are in use, and from %d%% on writes to files fail; "
+			"remove files, compact it if no host does, or raise its --quota-backend-bytes",
 			reply->used >> 20, quota->size >> 20, TIGHT_PERCENT);
 }
 

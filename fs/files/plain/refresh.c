@@ -73,9 +73,8 @@ static void head_abandon(struct daemon *daemon)
 
 	if (refresh->error && !refresh->warned)
 		message(LOG_WARNING,
-			"cannot refresh open files through %s: %s; sendfile, mappings and "
-			"RWF_APPEND may miss the writes of other hosts until the daemon can reach "
-			"its mount point",
+			"cannot refresh open files through %s: %s; "
+			"sendfile, mappings and RWF_APPEND may miss the writes of other hosts until the daemon can reach its mount point",
 			daemon->options.mountpoint, strerror(refresh->error));
 	refresh->warned |= refresh->error != 0;
 	queue_pop(refresh);

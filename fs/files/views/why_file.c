@@ -74,8 +74,7 @@ static void held_write(const struct refusal *refusal, struct text *text)
 		why_range_write(&refusal->range, text);
 	if (refusal->dir == INODE_LEASES && refusal->error != ETIMEDOUT)
 		text_put(text,
-			"; add the option timeout=30s to its name to wait, or renew a lease of "
-			"your own with >>");
+			"; add the option timeout=30s to its name to wait, or renew a lease of your own with >>");
 	else if (refusal->deed == DEED_LOCK)
 		text_put(text, "; wait for the lock, or try again later");
 	else if (refusal->error == ETIMEDOUT)
@@ -139,21 +138,18 @@ static void permission_write(const struct refusal *refusal, struct text *text)
 			"open locks/NAME to take a lock");
 	else if (refusal->dir == INODE_JOBS && refusal->deed == DEED_WRITE)
 		text_put(text,
-			"only the job's user, an admin, or the owner and the group of its "
-			"declaration may acknowledge it");
+			"only the job's user, an admin, or the owner and the group of its declaration may acknowledge it");
 	else if (refusal->obstacle.kind == OBSTACLE_DECLARED && refusal->dir == INODE_JOBS)
 		text_put(text,
-			"a declared watch cannot be forgotten, nor another user's job; see "
-			"declared/");
+			"a declared watch cannot be forgotten, nor another user's job; see declared/");
 	else if (refusal->dir == INODE_FREEZES && refusal->obstacle.kind != OBSTACLE_DECLARED &&
 		!name_is_path(refusal->name) && strpbrk(refusal->name, "*="))
 		text_put(text,
-			"a holder may add a label to its name; other users' labels and a prefix "
-			"are for the mount's owner and admins");
+			"a holder may add a label to its name; "
+			"other users' labels and a prefix are for the mount's owner and admins");
 	else if (refusal->obstacle.kind == OBSTACLE_DECLARED)
 		text_printf(text,
-			"%s is declared, so only its owner and admins may change any freeze, and "
-			"its group their own",
+			"%s is declared, so only its owner and admins may change any freeze, and its group their own",
 			refusal->obstacle.name);
 	else if (refusal->dir == INODE_FREEZES)
 		text_put(text,
@@ -172,8 +168,7 @@ static void access_write(const struct refusal *refusal, struct text *text)
 {
 	if (refusal->obstacle.kind == OBSTACLE_DECLARED)
 		text_printf(text,
-			"the declaration %s does not let you take it; ls -l declared/ shows who "
-			"may",
+			"the declaration %s does not let you take it; ls -l declared/ shows who may",
 			refusal->obstacle.name);
 	else if (refusal->dir == INODE_LOCKS)
 		text_put(text,
@@ -221,8 +216,7 @@ static bool import_write(const struct refusal *refusal, struct text *text)
 	case EEXIST: text_put(text, "one of its names is in use; see lokt status"); break;
 	case ENOLCK:
 		text_put(text,
-			"max_leases, max_names, max_freezes or max_jobs is reached; mount with a "
-			"higher limit");
+			"max_leases, max_names, max_freezes or max_jobs is reached; mount with a higher limit");
 		break;
 	case EOPNOTSUPP:
 		text_put(text, "host ");
@@ -263,8 +257,7 @@ static void reason_write(const struct refusal *refusal, struct text *text)
 		break;
 	case ECANCELED:
 		text_put(text,
-			"a later request of yours with latest has replaced it; leave latest out to "
-			"wait in any case");
+			"a later request of yours with latest has replaced it; leave latest out to wait in any case");
 		break;
 	case EOPNOTSUPP: old_host_write(refusal, text); break;
 	case ENOLCK: limit_write(refusal, text); break;

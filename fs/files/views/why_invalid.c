@@ -37,8 +37,8 @@ static void write_explain(const struct refusal *refusal, struct text *text)
 		text_put(text, ". The word renew works only with >>");
 	if (refusal->dir == INODE_LOCKS)
 		text_put(text,
-			". But this lock lasts only while it is open; to keep it longer, "
-			"take a lease as in the mount's README");
+			". But this lock lasts only while it is open; "
+			"to keep it longer, take a lease as in the mount's README");
 }
 
 void why_invalid_write(const struct refusal *refusal, struct text *text)
@@ -51,8 +51,7 @@ void why_invalid_write(const struct refusal *refusal, struct text *text)
 	if (refusal->dir == INODE_LEASES && why_is_reason(refusal) &&
 		reason_joined_failure(refusal->said, strlen(refusal->said)) != OUTCOME_NONE)
 		text_put(text,
-			"a reason and an exit status came in one write; give the status to rm, as "
-			"in rm NAME@exit=3");
+			"a reason and an exit status came in one write; give the status to rm, as in rm NAME@exit=3");
 	else if (refusal->deed == DEED_WRITE)
 		write_explain(refusal, text);
 	else if (refusal->name_len > SPEC_MAX)
@@ -86,8 +85,7 @@ void why_invalid_write(const struct refusal *refusal, struct text *text)
 		text_put(text, "cooldown is for rm alone; leave it out");
 	else if (!strstr(refusal->name, "bind=pid"))
 		text_put(text,
-			"it is for waiters, and O_NONBLOCK or timeout=0 forbids waiting; let it "
-			"wait");
+			"it is for waiters, and O_NONBLOCK or timeout=0 forbids waiting; let it wait");
 	else
 		text_put(text, "the mount cannot see this process; use bind=fd");
 }

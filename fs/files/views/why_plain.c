@@ -28,21 +28,18 @@ static void file_write(const struct refusal *refusal, struct text *text)
 	case ENOLCK: part_write(refusal, text); break;
 	case EIO:
 		text_put(text,
-			"the lock on this descriptor is lost, so it cannot write; lock the "
-			"file "
-			"again");
+			"the lock on this descriptor is lost, so it cannot write; lock the file again");
 		break;
 	case EACCES:
 		text_put(text,
-			"its mode, or that of its folder, does not allow this; flock(2) also works "
-			"on a file that is open for reading; another user's symbolic link in a "
-			"public folder is not followed");
+			"its mode, or that of its folder, does not allow this; "
+			"flock(2) also works on a file that is open for reading; "
+			"another user's symbolic link in a public folder is not followed");
 		break;
 	case EFBIG: text_put(text, refusal->backend->words.too_big); break;
 	case EDQUOT:
 		text_put(text,
-			"you have reached max_files or max_space; remove some files, or mount with "
-			"a higher limit");
+			"you have reached max_files or max_space; remove some files, or mount with a higher limit");
 		break;
 	case ENOSPC:
 		text_put(text, refusal->backend->words.full);
@@ -57,9 +54,7 @@ static void file_write(const struct refusal *refusal, struct text *text)
 	default:
 		text_put(text,
 			refusal->deed == DEED_OPEN
-				? "only files, folders and links can be made here; put sockets and "
-				  "pipes "
-				  "elsewhere"
+				? "only files, folders and links can be made here; put sockets and pipes elsewhere"
 				: "it belongs to another user; use a folder of your own");
 	}
 }
@@ -77,8 +72,7 @@ static bool declared_write(const struct refusal *refusal, struct text *text)
 		break;
 	case EBUSY:
 		text_put(text,
-			"a lock is in use with another size; try again when nobody holds it or "
-			"waits");
+			"a lock is in use with another size; try again when nobody holds it or waits");
 		break;
 	case EFBIG:
 		text_printf(
@@ -126,8 +120,7 @@ bool why_plain_write(const struct refusal *refusal, struct text *text)
 		return declared_write(refusal, text);
 	if (refusal->deed == DEED_LOCK_MORE) {
 		text_put(text,
-			"your lock on this file is lost, so it cannot be changed; unlock the "
-			"whole file, or close it");
+			"your lock on this file is lost, so it cannot be changed; unlock the whole file, or close it");
 		return true;
 	}
 	if (refusal->dir == DIR_FILES && refusal->deed != DEED_LOCK &&

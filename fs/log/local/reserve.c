@@ -134,8 +134,8 @@ void reserve_report(struct disk *disk, uint64_t dropped)
 		return;
 	reserve->told_ns = now_ns;
 	message(LOG_WARNING,
-		"the disk of %s is full or nearly full: the log uses its reserve and gives up its "
-		"oldest history; free some space, or lower audit_max",
+		"the disk of %s is full or nearly full: "
+		"the log uses its reserve and gives up its oldest history; free some space, or lower audit_max",
 		disk->path);
 }
 

@@ -30,8 +30,8 @@ const char *cron_lokt_path(void)
 	free(folder);
 	if (*path == '/' && !strpbrk(path, "%#\\\r\n"))
 		return path;
-	say("nothing is converted: cron cannot start %s; start lokt by an absolute path without "
-	    "%%, # or a backslash",
+	say("nothing is converted: cron cannot start %s; "
+	    "start lokt by an absolute path without %%, # or a backslash",
 		path);
 	return NULL;
 }
@@ -69,8 +69,8 @@ const struct mount *cron_mount_find(const struct cron_variables *variables)
 			return &at->mount;
 	/* Passing "" instead of NULL makes mount_find() ignore this process's LOKT_MOUNT, which a cron job would not have. */
 	if (mount_find(&new.mount, new.named) != 0 || !mount_accept(&new.mount)) {
-		say("nothing is converted: the jobs would not find their mount; start it, or name "
-		    "it above them in the crontab, as in LOKT_MOUNT=/mnt/lokt, without ~ or $HOME");
+		say("nothing is converted: the jobs would not find their mount; "
+		    "start it, or name it above them in the crontab, as in LOKT_MOUNT=/mnt/lokt, without ~ or $HOME");
 		return NULL;
 	}
 	found = memory_require(malloc(sizeof(*found)));

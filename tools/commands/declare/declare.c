@@ -193,8 +193,7 @@ static int wish_fulfil(
 		return CODE_NOT_FOUND;
 	}
 	if (!there && !wish->user && !wish->group && !wish->everyone && has_many_users(mount)) {
-		say("%s is not declared yet; say who may take it with --user, --group or "
-		    "--everyone",
+		say("%s is not declared yet; say who may take it with --user, --group or --everyone",
 			wish->pattern);
 		return CODE_USAGE;
 	}

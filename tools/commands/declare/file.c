@@ -144,9 +144,8 @@ int declared_refuse(const struct mount *mount, const struct terms *terms, int er
 
 	err = mount_write_error(mount, err);
 	if (err == EPERM || err == EACCES) {
-		say("cannot change the declaration of %s: permission denied; use sudo, or ask an "
-		    "admin. A declaration's owner may only describe it, or open it to one of their "
-		    "groups or to everyone",
+		say("cannot change the declaration of %s: permission denied; use sudo, or ask an admin. "
+		    "A declaration's owner may only describe it, or open it to one of their groups or to everyone",
 			pattern);
 		return CODE_NOT_YOURS;
 	}
@@ -154,9 +153,8 @@ int declared_refuse(const struct mount *mount, const struct terms *terms, int er
 	const char *busy = err == EBUSY ? resized_name(mount, terms) : "";
 
 	if (*busy)
-		say("cannot change the declaration of %s: %s is in use with another size; try "
-		    "again "
-		    "when nobody holds it or waits",
+		say("cannot change the declaration of %s: %s is in use with another size; "
+		    "try again when nobody holds it or waits",
 			pattern, busy);
 	else if (err == ENOENT || err == EEXIST)
 		say("cannot declare %s: another program has just changed it; try again", pattern);

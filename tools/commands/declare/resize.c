@@ -17,8 +17,8 @@ static void steps_say(const struct lock_view *lock)
 
 	say("to empty %s, run: %s freeze %s 1d --label " LABEL " && %s wait %s", name, lokt, name,
 		lokt, name);
-	say("that lets running jobs finish, and refuses new and waiting ones; a waiter with --wait "
-	    "stays, and its user must end it");
+	say("that lets running jobs finish, and refuses new and waiting ones; "
+	    "a waiter with --wait stays, and its user must end it");
 	json_each(item, lock->freeze.json ? lock->json : NULL, "waiters") {
 		const struct party waiter = party_of(item);
 

@@ -88,8 +88,8 @@ static void members_check(struct doctor *doctor, const cJSON *cluster)
 	}
 	if (!led)
 		doctor_add(doctor, LEVEL_FAIL, "quorum",
-			"bring a majority of the members back; if they are lost for good, see "
-			"FAILURES in lokt-cluster(7)",
+			"bring a majority of the members back; "
+			"if they are lost for good, see FAILURES in lokt-cluster(7)",
 			"no leader is known; %d of %d members are reachable", reached, count);
 	else if (reached - 1 <= count / 2)
 		doctor_add(doctor, LEVEL_WARN, "quorum",
@@ -131,16 +131,14 @@ static void history_check(struct doctor *doctor, const cJSON *cluster)
 		return;
 	if (json_is(cluster, "name", name)) {
 		doctor_add(doctor, LEVEL_WARN, "history",
-			"keep etcd's auto-compaction off until all its hosts are upgraded and this "
-			"warning is gone",
+			"keep etcd's auto-compaction off until all its hosts are upgraded and this warning is gone",
 			"%s still has its log in etcd's history, as an older loktfs needs it",
 			name);
 		return;
 	}
 	snprintf(todo, sizeof(todo),
-		"upgrade its hosts, or mount it with this loktfs until this warning is gone; if it "
-		"is unused, delete it: "
-		"etcdctl del --prefix lokt/%s/ && etcdctl del lokt/@checkpoints/%s",
+		"upgrade its hosts, or mount it with this loktfs until this warning is gone; "
+		"if it is unused, delete it: etcdctl del --prefix lokt/%s/ && etcdctl del lokt/@checkpoints/%s",
 		name, name);
 	doctor_add(doctor, LEVEL_WARN, "history", todo,
 		"the cluster %s of an older loktfs needs etcd's history from revision %" PRId64
@@ -156,8 +154,7 @@ static void compaction_check(struct doctor *doctor, const cJSON *cluster)
 		doctor_add(doctor, LEVEL_WARN, "history",
 			*json_text(cluster, "history_kept_for")
 				? "grant this user the role root"
-				: "turn on etcd's auto-compaction and mount with compact=no, or "
-				  "grant this user the role root",
+				: "turn on etcd's auto-compaction and mount with compact=no, or grant this user the role root",
 			"etcd lets only root compact, so it may fill up");
 	history_check(doctor, cluster);
 }

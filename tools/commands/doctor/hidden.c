@@ -136,8 +136,7 @@ void hidden_check(struct doctor *doctor)
 
 	if (processes_find(&below, processes, sizeof(processes)) > 0)
 		doctor_add(doctor, LEVEL_FAIL, "hidden",
-			"restart them; locks that they took there have no effect, "
-			"so " ADVICE_OVERLAP,
+			"restart them; locks that they took there have no effect, so " ADVICE_OVERLAP,
 			"processes have files open below the mount, from before it was there: %s",
 			processes);
 	else if (locks)

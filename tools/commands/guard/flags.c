@@ -73,8 +73,7 @@ static int no_fork_check(struct guard *guard, const struct args *args, const cha
 	for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++)
 		if (flags[i].given)
 			return args_refuse(args,
-				"--%s needs a process beside the command, and --no-fork leaves "
-				"none; leave out one of them",
+				"--%s needs a process beside the command, and --no-fork leaves none; leave out one of them",
 				flags[i].name);
 	guard->request.ttl_ms = DURATION_NONE;
 	return CODE_OK;
@@ -91,8 +90,7 @@ static int under_lease_check(const struct guard *guard, const struct args *args)
 			"with --under-lease the lease's TTL limits an outage; leave out --grace");
 	if (guard->request.every_ms || guard->request.latest)
 		return args_refuse(args,
-			"--%s needs a grant, and --under-lease may run without one; give it to "
-			"lock instead",
+			"--%s needs a grant, and --under-lease may run without one; give it to lock instead",
 			guard->request.latest ? "latest" : "every");
 	return CODE_OK;
 }
@@ -102,12 +100,12 @@ static int overdue_check(const struct guard *guard, const struct args *args)
 {
 	if (guard->reenter)
 		return args_refuse(args,
-			"--overdue-after needs an outcome, and --reenter may run without telling "
-			"one; give it to the outer guard instead");
+			"--overdue-after needs an outcome, and --reenter may run without telling one; "
+			"give it to the outer guard instead");
 	if (guard->under_lease)
 		return args_refuse(args,
-			"--overdue-after needs an outcome, and --under-lease may run without "
-			"telling one; give it to lock instead, and unlock with --exit");
+			"--overdue-after needs an outcome, and --under-lease may run without telling one; "
+			"give it to lock instead, and unlock with --exit");
 	return CODE_OK;
 }
 
@@ -131,8 +129,7 @@ static int command_choose(struct guard *guard, const struct args *args)
 		return args_refuse(args, "-c and -- each give a command; leave out one of them");
 	if (!guard->duty.argv && name_is_descriptor(args->operands[0]))
 		return args_refuse(args,
-			"it locks no descriptor; keep flock for %s, and open a file in run/ of the "
-			"mount: " ADVICE_LOCK_FILES,
+			"it locks no descriptor; keep flock for %s, and open a file in run/ of the mount: " ADVICE_LOCK_FILES,
 			args->operands[0]);
 	if (!guard->duty.argv || !guard->duty.argv[0])
 		return args_refuse(args, "missing COMMAND; it follows --");

@@ -305,8 +305,8 @@ static void flock_say(struct rewrite *rewrite, const struct guard *guard)
 
 	if (!words_append(line, room, guard->duty.argv))
 		snprintf(line + len, room - len, " COMMAND");
-	say("cannot guard %s: guard takes a name, not a file; flock locks the file, with no flags "
-	    "of guard but -s, -n, -w, -E, -o and -F: flock%s",
+	say("cannot guard %s: guard takes a name, not a file; "
+	    "flock locks the file, with no flags of guard but -s, -n, -w, -E, -o and -F: flock%s",
 		rewrite->target.name, line);
 }
 

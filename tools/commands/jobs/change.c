@@ -97,8 +97,7 @@ static int permission_explain(const struct mount *mount, const char *name, bool 
 	const cJSON *declared = json_object(status, "declared");
 
 	if (ack)
-		say("%s is not yours to acknowledge; only its user%s, the mount's owner or an "
-		    "admin can",
+		say("%s is not yours to acknowledge; only its user%s, the mount's owner or an admin can",
 			name, declared ? ", the declaration's owner or members" : "");
 	else if (json_int(declared, "overdue_ms", 0) > 0)
 		say("cannot forget %s: its watch is declared; an admin can end it with %s declare",

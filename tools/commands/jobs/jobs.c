@@ -129,14 +129,11 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 		.synopsis = "[NAME | 'PREFIX*']… [--all | --trouble] [--json | --html]",
 		EXAMPLE("show only the jobs that have failed or are overdue.",
 			"lokt jobs --trouble"),
-		.about = "Shows what is watched, declared, in use or frozen, or ran in the last "
-			 "day.\n"
-			 "guard --overdue-after DUR watches a job. It is in trouble if it has "
-			 "failed\n"
-			 "since its last success, or has not succeeded for DUR. RUNS shows the "
-			 "newest run\n"
-			 "last: a dot is a success, a cross a failure, and ? a run with no exit "
-			 "code.\n",
+		.about =
+			"Shows what is watched, declared, in use or frozen, or ran in the last day.\n"
+			"guard --overdue-after DUR watches a job. It is in trouble if it has failed\n"
+			"since its last success, or has not succeeded for DUR. RUNS shows the newest run\n"
+			"last: a dot is a success, a cross a failure, and ? a run with no exit code.\n",
 		FLAGS(flags)};
 
 	return args_parse(&args, argc, argv, code) &&

@@ -113,8 +113,7 @@ static void failure_say(struct sample *sample, int err)
 {
 	if (err == ETIMEDOUT)
 		snprintf(sample->said, SAMPLE_SAID,
-			"cannot read the jobs: the mount has not answered in %d s; run %.1024s "
-			"doctor",
+			"cannot read the jobs: the mount has not answered in %d s; run %.1024s doctor",
 			PATIENCE_MS / 1000, advice_lokt());
 	else
 		snprintf(sample->said, SAMPLE_SAID, "cannot read the jobs: %s", strerror(err));

@@ -115,8 +115,7 @@ static int serving_prepare(struct launch *launch)
 
 		if (!options_have(launch->options, at, (size_t)len) &&
 			!options_have("restored", at, (size_t)len)) {
-			say("%s is mounted already, without the option %.*s; to change that, first "
-			    "run: %s unmount %s",
+			say("%s is mounted already, without the option %.*s; to change that, first run: %s unmount %s",
 				launch->point, len, at,
 				remount_words("lokt", remount_needs_root(launch->point)),
 				word_quote(word, launch->point));
@@ -171,10 +170,9 @@ static bool novelty_check(const struct launch *launch, const char *had)
 	if (state_has(had, "") || (launch->wanted && strstr(launch->wanted, "state=")))
 		return true;
 	if (launch->state == POINT_DEAD)
-		say("the dead mount at %s is cleared, but has no state directory here; if it was a "
-		    "bind "
-		    "mount, repair the original and bind it again; for a new lock service: lokt "
-		    "mount %s",
+		say("the dead mount at %s is cleared, but has no state directory here; "
+		    "if it was a bind mount, repair the original and bind it again; for a new lock service: "
+		    "lokt mount %s",
 			launch->point, word_quote(word, launch->point));
 	else if (folder_has_files(launch->point))
 		say("a mount would hide the files in %s; name an empty or a new folder",
@@ -196,8 +194,7 @@ static void losses_say(const struct launch *launch, const char *had, bool noted)
 	if (*lost)
 		say("-o replaces the earlier options; changed or left out: %s", lost);
 	else if (!noted && !launch->wanted && (state_has(had, "end") || state_has(had, "cluster")))
-		say("an older loktfs served %s and did not note its options; only its state "
-		    "directory is used again",
+		say("an older loktfs served %s and did not note its options; only its state directory is used again",
 			launch->point);
 }
 

@@ -210,8 +210,8 @@ static void end_print(const char *point, int left, int watched)
 		printf("; its watches come back with: lokt mount %s", word);
 	putchar('\n');
 	if (watched && hints_are_wanted())
-		say("this mount watched %d job%s; another mount watches a job only after "
-		    "its next start there, or after lokt export and lokt import",
+		say("this mount watched %d job%s; "
+		    "another mount watches a job only after its next start there, or after lokt export and lokt import",
 			watched, watched == 1 ? "" : "s");
 }
 
@@ -233,9 +233,7 @@ static int serving_end(struct launch *launch, bool force)
 	else if (!force && launch->state == POINT_SERVING)
 		users = suspects_print(&mount);
 	if (users > 0) {
-		say("%s stays mounted, since processes use these locks; to end it anyway: %s "
-		    "unmount "
-		    "--force %s",
+		say("%s stays mounted, since processes use these locks; to end it anyway: %s unmount --force %s",
 			mount.root, remount_words("lokt", false), word_quote(word, mount.root));
 	} else {
 		const int left = locks_print(&mount, status, false);
@@ -276,9 +274,7 @@ static int unmount_run(const char *where, bool force)
 		return CODE_USAGE;
 	}
 	if (launch.err == EACCES && !force) {
-		say("cannot see whether the private mount at %s is in use; to end it anyway: lokt "
-		    "unmount "
-		    "--force %s",
+		say("cannot see whether the private mount at %s is in use; to end it anyway: lokt unmount --force %s",
 			launch.point, word_quote(word, launch.point));
 		return CODE_HELD;
 	}

@@ -44,8 +44,7 @@ static bool declarations_check(const struct archive *archive, const char *name)
 		const struct declared_file *file = &archive->declarations[i];
 
 		if (strcmp(file->terms.pattern, file[-1].terms.pattern) == 0) {
-			say("cannot import %s: %s is declared twice; see EXPORTS in "
-			    "lokt-formats(5)",
+			say("cannot import %s: %s is declared twice; see EXPORTS in lokt-formats(5)",
 				name, file->terms.pattern);
 			return false;
 		}

@@ -13,8 +13,8 @@
 
 bool foreign_refuse(const char *name)
 {
-	say("cannot import %s: it is not what lokt export writes; if it is compressed or no longer "
-	    "UTF-8, convert it first",
+	say("cannot import %s: it is not what lokt export writes; "
+	    "if it is compressed or no longer UTF-8, convert it first",
 		name);
 	return false;
 }
@@ -92,8 +92,7 @@ static cJSON *input_parse(const struct text *text, const char *name)
 	json = cJSON_ParseWithOpts(text->data, &end, true);
 	if (json && end == text->data + text->len)
 		return json;
-	say("cannot import %s: it is cut short or damaged at byte %zu of %zu; copy or export it "
-	    "again",
+	say("cannot import %s: it is cut short or damaged at byte %zu of %zu; copy or export it again",
 		name, (size_t)(end - text->data), text->len);
 	cJSON_Delete(json);
 	return NULL;

@@ -333,8 +333,8 @@ static bool watches_check(const struct site *site, const struct archive *archive
 	if (archive->n_watches + archive->n_declarations == 0 ||
 		cJSON_IsArray(site_member(site->jobs, "jobs")))
 		return true;
-	say("nothing was imported: the export has %s, and %s, or leave them out with "
-	    "jq 'del(.sha256, .watches, .declarations)'",
+	say("nothing was imported: "
+	    "the export has %s, and %s, or leave them out with jq 'del(.sha256, .watches, .declarations)'",
 		archive->n_watches ? "watches of jobs" : "declarations",
 		site->jobs
 			? "a host of the cluster is too old for them; upgrade loktfs on all hosts"
@@ -384,8 +384,8 @@ int conflicts_find(const struct site *site, struct archive *archive)
 	}
 	if (!found)
 		return limits_check(site, archive) ? CODE_OK : CODE_ERROR;
-	say("nothing was imported: %zu conflict%s; release those locks and move those files away, "
-	    "or import into a new mount",
+	say("nothing was imported: %zu conflict%s; "
+	    "release those locks and move those files away, or import into a new mount",
 		found, found == 1 ? "" : "s");
 	return found == names ? CODE_HELD : CODE_ERROR;
 }

@@ -70,8 +70,8 @@ static bool archive_seal(const struct archive *archive, struct text *text)
 	text_put(text, "}");
 	text_end(text);
 	if (text->len > ARCHIVE_BYTES - SUM_ROOM || archive_items(archive) > ARCHIVE_ITEMS) {
-		say("cannot export: an export has at most 1 GiB and %d items; copy the largest "
-		    "folders of files/ with cp -a, and remove them",
+		say("cannot export: an export has at most 1 GiB and %d items; "
+		    "copy the largest folders of files/ with cp -a, and remove them",
 			ARCHIVE_ITEMS);
 		return false;
 	}
@@ -108,8 +108,8 @@ static void holds_warn(const struct site *site)
 	const int64_t holds = json_int(totals, "holders", 0) - json_int(totals, "leases", 0);
 
 	if (holds > 0)
-		say("%" PRId64 " open hold%s not exported; let such jobs end before another mount "
-		    "grants their locks (see lokt status)",
+		say("%" PRId64 " open hold%s not exported; "
+		    "let such jobs end before another mount grants their locks (see lokt status)",
 			holds, holds == 1 ? " is" : "s are");
 }
 

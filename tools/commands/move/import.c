@@ -53,8 +53,8 @@ static bool tokens_send(const struct site *site, int64_t token)
 	struct text line = {0};
 
 	if (token > ARCHIVE_NUMBER_MAX) {
-		say("nothing was imported: tokens would exceed 2^53; check next_token and "
-		    "exported_ts in the export, and this machine's clock");
+		say("nothing was imported: tokens would exceed 2^53; "
+		    "check next_token and exported_ts in the export, and this machine's clock");
 		return false;
 	}
 	text_printf(&line, "{\"event\":\"token-jump\",\"next_token\":%" PRId64, token);

@@ -197,8 +197,8 @@ static bool sizes_check(const struct archive *archive, const cJSON *settings)
 
 		if (file->present || file->kind != FILE_PLAIN || (int64_t)file->data.len <= most)
 			continue;
-		say("nothing was imported: files/%.256s has %zu bytes, and max_file_size is "
-		    "%" PRId64 "; mount with a higher one",
+		say("nothing was imported: files/%.256s has %zu bytes, and max_file_size is %" PRId64
+		    "; mount with a higher one",
 			file->path, file->data.len, most);
 		return false;
 	}

@@ -31,10 +31,10 @@ static bool stats_parse(struct stats_query *query, bool *json, int argc, char **
 	struct args args = {.command = "stats",
 		.synopsis = "[NAME|PATH] [--since WHEN] [--json]",
 		EXAMPLE("show a week of one job's runs.", "lokt stats backup --since 7d"),
-		.about = "Summarizes the log for each name, sorted by time spent waiting: grants,\n"
-			 "refusals, failed jobs, the median (P50), P95 and longest wait and hold,\n"
-			 "and the last run. With a NAME it also draws a timeline of recent "
-			 "runs.\n" TARGET_HELP,
+		.about =
+			"Summarizes the log for each name, sorted by time spent waiting: grants,\n"
+			"refusals, failed jobs, the median (P50), P95 and longest wait and hold,\n"
+			"and the last run. With a NAME it also draws a timeline of recent runs.\n" TARGET_HELP,
 		FLAGS(flags)};
 
 	if (!args_parse(&args, argc, argv, code))

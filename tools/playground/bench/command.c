@@ -72,14 +72,12 @@ static void run(void)
 		end = shared_stopping() ? BENCH_STOPPED : BENCH_FINISHED;
 	} else {
 		strcpy(current.trouble,
-			"cannot create the items: the cluster has no quorum or is full; restart "
-			"nodes or delete items");
+			"cannot create the items: the cluster has no quorum or is full; restart nodes or delete items");
 	}
 	enter(BENCH_CLEANING);
 	if (!keep && !fixture_remove() && end != BENCH_FAILED)
 		strcpy(current.trouble,
-			"cannot remove the items: the cluster takes no writes; the next run "
-			"removes them");
+			"cannot remove the items: the cluster takes no writes; the next run removes them");
 	enter(end);
 }
 

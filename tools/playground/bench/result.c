@@ -58,8 +58,7 @@ static const char *method(const struct plan *plan, char text[METHOD_SIZE])
 			plan->rate);
 	else
 		text_append(text, METHOD_SIZE,
-			"Closed loop: a connection sends after each reply; latency counts from "
-			"sending.\n");
+			"Closed loop: a connection sends after each reply; latency counts from sending.\n");
 	if (percent > 0)
 		text_append(
 			text, METHOD_SIZE, "A write counts once a majority has committed it.\n");

@@ -112,8 +112,7 @@ static void settings_change(struct http_request *request)
 	else if (!settings_allow(&settings, request->caller.address) &&
 		(!force || strcmp(force, "1")))
 		http_error(request, 409, "rules",
-			"cannot change the rules: they would lock you out; allow %s in an earlier "
-			"rule",
+			"cannot change the rules: they would lock you out; allow %s in an earlier rule",
 			address_text(text, request->caller.address));
 	else if (!settings_save(&settings))
 		http_error(request, 500, NULL, "cannot save the settings: %s; check %s",

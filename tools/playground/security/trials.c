@@ -103,8 +103,7 @@ void trial_firewall(struct http_request *request)
 		(!address_parse(cJSON_GetStringValue(given), &source) || source <= 0x7f000000u ||
 			source >= 0x7fffffffu))
 		http_error(request, 400, "address",
-			"cannot run the test: it sends only from loopback; give an address such as "
-			"127.0.0.9");
+			"cannot run the test: it sends only from loopback; give an address such as 127.0.0.9");
 	else
 		run(request, source, 1, 1);
 }

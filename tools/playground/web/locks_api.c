@@ -56,8 +56,7 @@ static void show_job(struct http_request *request)
 		http_json(request, 200, job);
 	else
 		http_error(request, 404, NULL,
-			"cannot show the job: this node does not know it; ask the node that ran "
-			"it");
+			"cannot show the job: this node does not know it; ask the node that ran it");
 }
 
 static void why(struct http_request *request)

@@ -59,8 +59,7 @@ static bool parse_body(struct http_request *request)
 			HTTP_BODY_MAX);
 	else if (strlen(text) < request->received || !is_utf8(text) || has_bad_escape(text))
 		http_error(request, 400, NULL,
-			"cannot read the body: it has an invalid character; send UTF-8 without "
-			"NUL");
+			"cannot read the body: it has an invalid character; send UTF-8 without NUL");
 	else if (!(request->body = cJSON_ParseWithOpts(text, &end, true)))
 		http_error(request, 400, NULL,
 			"cannot read the body: invalid JSON at byte %td; send one JSON object",
