@@ -12,7 +12,8 @@ install -m 666 /dev/null ran
 for file in db.gz sales.{csv,log}; do install -m 666 /dev/null "$file"; done
 mkfifo -m 666 gate
 # The jobs, and never the real systemctl.
-for job in {deploy,hotfix,migrate,search,rebuild,backup,mirror,dump,photos,rotate,invoices,export,upload,copy,thumbs,scrub}.sh indexer scheduler bin/systemctl; do
+for job in {deploy,hotfix,migrate,search,rebuild,backup,mirror,dump,photos,rotate,invoices,export,upload,copy,thumbs,scrub}.sh \
+	{queue,import,fetch,send,cleanup}.sh indexer scheduler bin/systemctl; do
 	printf '#!/bin/sh\nbasename "$0" .sh >>ran\n' | install /dev/stdin "$job"
 done
 printf '#!/bin/sh\n' | install /dev/stdin bin/git # guide-truth.sh has the real one
@@ -142,8 +143,8 @@ hold_name() {
 }
 
 # ---- a line of cron skips its job while another user has the name, and runs it the next time ----
-mapfile -t entries < <(lines '[0-9*][^~]*~/.local/bin/')
-same "lines of cron" 12 ${#entries[@]}
+mapfile -t entries < <(lines '[0-9*][^~]*~/.local/bin/' && lines ExecStart= | grep -e --try)
+same "lines of cron, and of a timer" 17 ${#entries[@]}
 for line in "${entries[@]}"; do
 	hold_name "$line"
 	as "$bob" sh -c "$line" >said 2>&1
@@ -155,7 +156,7 @@ for line in "${entries[@]}"; do
 done
 
 # ---- a service waits for another user's ----
-mapfile -t entries < <(lines ExecStart=)
+mapfile -t entries < <(lines ExecStart= | grep -v -e --try)
 same "services" 2 ${#entries[@]}
 for line in "${entries[@]}"; do
 	hold_name "$line"

@@ -162,13 +162,13 @@ whole_line() {
 
 exit_codes() {
 	does export 'exit 1'
-	same "a pipe that fails" export "$(runs "$ada" pipefail)"
+	same "a pipe that fails" export "$(runs "$ada" 'guard export')"
 	trouble_is "gzip hides no failure" export
 	does export true && does upload 'exit 1'
-	same "both commands" "export upload" "$(runs "$ada" pipefail)"
+	same "both commands" "export upload" "$(runs "$ada" 'guard export')"
 	trouble_is "the first command hides none" export
 	does upload true
-	same "both succeed" "export upload" "$(runs "$ada" pipefail)"
+	same "both succeed" "export upload" "$(runs "$ada" 'guard export')"
 	does copy 'exit 23'
 	same "an error" copy "$(runs "$ada" '= 24')"
 	trouble_is "an error is a failure" copy
