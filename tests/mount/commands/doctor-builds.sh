@@ -54,3 +54,10 @@ if unshare -m true 2>/dev/null; then
 	told "warn  version      lokt is $this, but the newer loktfs "
 	told "replace this container"
 fi
+
+# Versions are ordered by their numbers, so 0.9.99 comes before 0.10.0.
+sed "s/${version//./[.]}/0.9.99/g" "$LOKTFS" >other/older && chmod +x other/older
+check "the way back" other/older --upgrade "$M"
+lokt_started
+code 0 doctor
+told "but loktfs 0.9.99 ($commit) serves the mount — run "
