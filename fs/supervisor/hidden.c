@@ -2,9 +2,10 @@
 #include "hidden.h"
 
 #include <dirent.h>
+#include <fcntl.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <syslog.h>
-#include <unistd.h>
 
 #include "core/base/mount_advice.h"
 #include "fs/store/state_file.h"
@@ -24,6 +25,14 @@ static void names_find(int dir, struct sample *found)
 		closedir(entries);
 }
 
+/* Does not follow a link, which may lead into the new mount. That mount has no server yet, so the call would hang. */
+static bool entry_exists(int dir, const char *name)
+{
+	struct stat st;
+
+	return fstatat(dir, name, &st, AT_SYMLINK_NOFOLLOW) == 0;
+}
+
 void hidden_warn(int dir, const char *mountpoint)
 {
 	char device[32], names[SAMPLE_TEXT], users[SAMPLE_TEXT];
@@ -33,7 +42,7 @@ void hidden_warn(int dir, const char *mountpoint)
 	names_find(dir, &files);
 	if (files.count == 0)
 		return;
-	if (faccessat(dir, "run", F_OK, 0) == 0 || faccessat(dir, "locks", F_OK, 0) == 0)
+	if (entry_exists(dir, "run") || entry_exists(dir, "locks"))
 		overlap = "; " ADVICE_OVERLAP;
 	fuser_device(dir, device);
 	fuser_find(&(struct fuser){.device = device, .below = mountpoint}, &processes);

@@ -45,6 +45,17 @@ refute "another file counts as an overlap" grep overlapped "$T/daemon.log" "$T/o
 lokt_stop
 
 rm -r "$M/other"
+
+# A link may lead into the mount, before it has a server.
+for name in locks run; do
+	ln -s "$M/files" "$M/$name"
+	check "a mount over the link $name" timeout -s KILL 60 "$LOKTFS" -o "state=$S" "$M"
+	lokt_started
+	doctor 0 '(ok|warn) +hidden '
+	lokt_stop
+	rm "$M/$name"
+done
+
 : >"$T/daemon.log"
 lokt_start
 refute "it warns of an empty directory" grep -q 'not empty' "$T/daemon.log"
