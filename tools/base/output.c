@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <langinfo.h>
 #include <locale.h>
+#include <poll.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,6 +17,7 @@
 #define WIDTH_DEFAULT 80
 
 static const char *advised_mount;
+static int lost_errno; /* why a flush of standard output has failed; 0 if none has */
 
 void text_clean(char *text)
 {
@@ -65,7 +67,7 @@ void say(const char *format, ...)
 	va_end(args);
 	if (text)
 		text_clean(text);
-	fflush(stdout);
+	output_flush();
 	fprintf(stderr, "lokt: %s\n", text ? text : "out of memory");
 	free(text);
 }
@@ -103,12 +105,30 @@ void advice_copy(char *out, size_t room, const char *advice)
 		text_append(out, room, "%s", advice);
 }
 
+void output_flush(void)
+{
+	if (fflush(stdout) != 0)
+		lost_errno = errno;
+}
+
 int output_end(int code)
 {
-	if (fflush(stdout) == 0 && !ferror(stdout))
+	const int earlier = errno; /* of a write that has failed within printf() */
+
+	output_flush();
+	if (!ferror(stdout))
 		return code;
-	say("standard output: %s", strerror(errno));
+	say("standard output: %s", strerror(lost_errno ? lost_errno : earlier));
+	clearerr(stdout);
 	return CODE_ERROR;
+}
+
+void output_warn(void)
+{
+	struct pollfd hangup = {.fd = STDOUT_FILENO};
+
+	if (poll(&hangup, 1, 0) == 0)
+		output_end(CODE_OK);
 }
 
 bool output_colour(FILE *stream)

@@ -48,6 +48,12 @@ void advice_copy(char *out, size_t room, const char *advice);
  * output did not take it all. */
 int output_end(int code);
 
+/* Flushes standard output, and keeps the cause of a failure for output_end(). */
+void output_flush(void);
+
+/* Reports lost output that output_end() has not reported, unless the reader of a pipe or terminal has left. */
+void output_warn(void);
+
 /* Whether `stream` is a terminal that wants colour (see no-color.org). */
 bool output_colour(FILE *stream);
 

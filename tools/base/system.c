@@ -81,7 +81,7 @@ int program_call(const char *const argv[], char *out, size_t room, bool quiet)
 	int ends[2], status = -1;
 	pid_t child;
 
-	fflush(stdout);
+	output_flush();
 	signal(SIGCHLD, SIG_DFL);
 	if (pipe2(ends, O_CLOEXEC) != 0)
 		return -1;

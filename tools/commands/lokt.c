@@ -272,7 +272,7 @@ static int plain_main(const char *word, char *next)
 	return CODE_USAGE;
 }
 
-int main(int argc, char **argv)
+static int arguments_run(int argc, char **argv)
 {
 	if (argc > 1 && strcmp(argv[1], WITNESS_FLAG) == 0)
 		return witness_main();
@@ -299,4 +299,13 @@ int main(int argc, char **argv)
 		return plain_main(argc > 1 ? argv[1] : "", at == 1 && argc > 2 ? argv[2] : NULL);
 	return guess_answer(argv[at], argv + at + 1) ? CODE_USAGE
 						     : command_refuse(argv[at], argv[at + 1]);
+}
+
+/* Lost output does not change the exit code here, since the command may have taken a lease. */
+int main(int argc, char **argv)
+{
+	const int code = arguments_run(argc, argv);
+
+	output_warn();
+	return code;
 }

@@ -105,8 +105,19 @@ for command in status "status x" "status --json" "exists x --json" "why x" audit
 	# shellcheck disable=SC2086
 	"$LOKT" $command 2>"$T/said" >/dev/full
 	same "lokt $command on a full disk" 1 $?
+	same "its message" "lokt: standard output: No space left on device" "$(<"$T/said")"
+done
+# These keep their exit code.
+for command in "lock full 1h --json" "unlock full --json" "freeze full 1h" "unfreeze full" prime top "doctor --json" --help; do
+	# shellcheck disable=SC2086
+	"$LOKT" $command 2>"$T/said" >/dev/full
+	same "lokt $command on a full disk" 0 $?
 	told "standard output: No space left on device"
 done
+same "a message after the reader has left" "" "$(python3 -c 'import os, subprocess, sys
+read, write = os.pipe()
+os.close(read)
+subprocess.run(sys.argv[1:], stdout=write, restore_signals=False)' "$LOKT" prime 2>&1)"
 
 # ---- finding the mount ----
 code 1 status --mount "$T"

@@ -241,7 +241,7 @@ static int declare_run(
 		printf("removed the declaration of %s\n", wish->pattern);
 	else
 		declared_print(mount, after, wish->pattern, wish->json);
-	fflush(stdout);
+	output_flush();
 	if (wish->pattern)
 		losers_say(mount, before, after);
 	cJSON_Delete(after);
