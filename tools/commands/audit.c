@@ -156,8 +156,8 @@ static void line_print(struct audit *audit, const char *line, size_t len)
 		audit->found = true;
 		event_spell(text, event);
 		printf("%s  %s%-14s%s %s\n", *ts ? ts : "-",
-			audit->colour ? event_colour(json_text(event, "event")) : "",
-			json_text(event, "event"), audit->colour ? "\033[0m" : "", text);
+			audit->colour ? event_colour(event) : "", json_text(event, "event"),
+			audit->colour ? "\033[0m" : "", text);
 	}
 	cJSON_Delete(event);
 }

@@ -214,7 +214,20 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 	str_release(mark);
 }
 
-const char *event_colour(const char *kind)
+bool event_is_red(const cJSON *event)
+{
+	const char *kind = json_text(event, "event");
+	/* Before Linux 6.15 the reason of a normal exit is often "unknown". */
+	const bool killed = json_is(event, "event", "auto-prune") &&
+		!json_is(event, "reason", "exited") && !json_is(event, "reason", "unknown");
+	const bool failed = json_int(event, "exit", 0) > 0 || json_int(event, "signal", 0) > 0;
+
+	if (killed || strstr(kind, "-break"))
+		return true;
+	return failed && (event_ends(kind) || json_is(event, "event", "outcome"));
+}
+
+const char *event_colour(const cJSON *event)
 {
 	static const struct {
 		const char *kind, *colour;
@@ -227,10 +240,7 @@ const char *event_colour(const char *kind)
 		{"unlock", "\033[2m"},
 		{"unfence", "\033[2m"},
 		{"deny", "\033[33m"},
-		{"stale-break", "\033[31m"},
-		{"auto-prune", "\033[31m"},
-		{"force-break", "\033[31m"},
-		{"corrupt-break", "\033[1;31m"},
+		{"auto-prune", "\033[2m"},
 		{"freeze", "\033[34m"},
 		{"unfreeze", "\033[34m"},
 		{"thaw", "\033[34m"},
@@ -239,11 +249,12 @@ const char *event_colour(const char *kind)
 		{"ack", "\033[36m"},
 		{"outcome", "\033[36m"},
 		{"cooldown-end", "\033[2m"},
-		{"cooldown-break", "\033[31m"},
 	};
 
+	if (event_is_red(event))
+		return json_is(event, "event", "corrupt-break") ? "\033[1;31m" : "\033[31m";
 	for (size_t i = 0; i < sizeof(colours) / sizeof(colours[0]); i++)
-		if (strcmp(kind, colours[i].kind) == 0)
+		if (json_is(event, "event", colours[i].kind))
 			return colours[i].colour;
 	return "";
 }

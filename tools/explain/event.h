@@ -20,8 +20,11 @@ bool event_ends(const char *kind);
 /* All but its time and kind: "deploy  ada  pid 4123  token 91  waited 12 ms". */
 void event_spell(char out[EVENT_TEXT], const cJSON *event);
 
-/* The escape sequence for the colour of a kind of event; "" for none. */
-const char *event_colour(const char *kind);
+/* Returns true if the event is shown in red: something is broken, a holder is killed, or a job reports a failure. */
+bool event_is_red(const cJSON *event);
+
+/* The escape sequence for the colour of an event; "" for none. */
+const char *event_colour(const cJSON *event);
 
 /* Returns words for the reasons "declared" and "slots", which no wait can overcome. Returns NULL for any other reason. */
 const char *refusal_of_terms(const char *reason);

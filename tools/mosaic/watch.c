@@ -9,6 +9,7 @@
 
 #include "base/duration.h"
 #include "base/json.h"
+#include "explain/event.h"
 #include "base/moment.h"
 #include "mosaic/mosaic.h"
 
@@ -109,6 +110,7 @@ static void happening_take(struct watch *watch, const cJSON *event)
 	memcpy(place->reason, new.reason, sizeof(new.reason));
 	snprintf(place->time, sizeof(place->time), "%.8s", strlen(ts) > 11 ? ts + 11 : ts);
 	event_shorten(place, event);
+	place->red = event_is_red(event);
 	place->count += (uint64_t)json_int(event, "count", 1);
 	place->number = ++watch->events;
 }

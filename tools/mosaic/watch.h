@@ -23,6 +23,7 @@ struct happening {
 	char text[96];   /* both of them, or what else is to be said of it */
 	char time[16];   /* of the last one */
 	pid_t pid;       /* the same; 0: there is none */
+	bool red;        /* see event_is_red() */
 	uint64_t count;  /* how many of these came */
 	uint64_t number; /* of the last one, counted through all that came */
 };

@@ -115,18 +115,18 @@ static void names_draw(struct top *top, int y, int lines)
 				: "nothing is held, waited for or frozen");
 }
 
-static enum tint kind_tint(const char *kind)
+static enum tint event_tint(const struct happened *event)
 {
 	static const struct {
 		const char *kind;
 		enum tint tint;
-	} tints[] = {{"deny", TINT_WAIT}, {"stale-break", TINT_BAD}, {"auto-prune", TINT_BAD},
-		{"force-break", TINT_BAD}, {"corrupt-break", TINT_BAD},
-		{"cooldown-break", TINT_BAD}, {"freeze", TINT_FROZEN}, {"unfreeze", TINT_FROZEN},
+	} tints[] = {{"deny", TINT_WAIT}, {"freeze", TINT_FROZEN}, {"unfreeze", TINT_FROZEN},
 		{"thaw", TINT_FROZEN}};
 
+	if (event->red)
+		return TINT_BAD;
 	for (size_t i = 0; i < sizeof(tints) / sizeof(*tints); i++)
-		if (strcmp(kind, tints[i].kind) == 0)
+		if (strcmp(event->kind, tints[i].kind) == 0)
 			return tints[i].tint;
 	return TINT_NONE;
 }
@@ -148,7 +148,7 @@ void events_draw(const struct top *top, int y, int lines)
 		if (!event)
 			continue;
 		text_draw(y + i, 0, COLS, A_DIM, event->time);
-		text_draw(y + i, 9, COLS - 9, screen_tint(kind_tint(event->kind)), event->kind);
+		text_draw(y + i, 9, COLS - 9, screen_tint(event_tint(event)), event->kind);
 		text_draw(y + i, 24, COLS - 24, A_NORMAL, event->text);
 	}
 }

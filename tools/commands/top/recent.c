@@ -16,6 +16,7 @@ void recent_add(struct recent *recent, const char *line)
 		return;
 	snprintf(happened->time, sizeof(happened->time), "%s", strlen(ts) > 11 ? ts + 11 : "");
 	snprintf(happened->kind, sizeof(happened->kind), "%s", json_text(event, "event"));
+	happened->red = event_is_red(event);
 	event_spell(happened->text, event);
 	cJSON_Delete(event);
 	recent->count++;

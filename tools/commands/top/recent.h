@@ -10,6 +10,7 @@
 
 struct happened {
 	char time[9], kind[16], text[EVENT_TEXT];
+	bool red;
 };
 
 struct recent {

@@ -269,17 +269,18 @@ static void facts_draw(const struct run *run, struct flow *flow, bool all)
 			board->lines_read);
 }
 
-static enum tint kind_tint(const char *kind)
+static enum tint happening_tint(const struct happening *event)
 {
 	static const struct {
 		const char *kind;
 		enum tint tint;
-	} tints[] = {{"deny", TINT_WAIT}, {"stale-break", TINT_BAD}, {"auto-prune", TINT_BAD},
-		{"force-break", TINT_BAD}, {"corrupt-break", TINT_BAD}, {"freeze", TINT_COLD},
-		{"unfreeze", TINT_COLD}, {"thaw", TINT_COLD}, {"renew", TINT_GOOD}};
+	} tints[] = {{"deny", TINT_WAIT}, {"freeze", TINT_COLD}, {"unfreeze", TINT_COLD},
+		{"thaw", TINT_COLD}, {"renew", TINT_GOOD}};
 
+	if (event->red)
+		return TINT_BAD;
 	for (size_t i = 0; i < sizeof(tints) / sizeof(*tints); i++)
-		if (strcmp(kind, tints[i].kind) == 0)
+		if (strcmp(event->kind, tints[i].kind) == 0)
 			return tints[i].tint;
 	return TINT_PLAIN;
 }
@@ -295,7 +296,7 @@ static void events_draw(const struct watch *watch, struct flow *flow)
 				event->count);
 		if (event->pid > 0)
 			snprintf(pid, sizeof(pid), "pid %d", (int)event->pid);
-		entry_draw(flow, FACT, kind_tint(event->kind), event->time, pid, "%-17s %s",
+		entry_draw(flow, FACT, happening_tint(event), event->time, pid, "%-17s %s",
 			event->text, count);
 	}
 }
