@@ -55,7 +55,9 @@ static const char *failure_advise(const char *mountpoint, const char *reason)
 	if (strstr(reason, "mount failed") || geteuid() == 0)
 		return "check that no AppArmor, SELinux or seccomp profile forbids "
 		       "mount(2); " ADVICE_CONTAINER;
-	return "correct that, or mount as root";
+	if (strstr(reason, "fuse.conf"))
+		return "mount as root, or ask root to add that line to /etc/fuse.conf";
+	return "mount as root, or for a private mount use a local directory that you own";
 }
 
 /* Mounts, and collects in `said` what fusermount3 writes to standard error. libfuse does not report its reason. */

@@ -17,6 +17,11 @@ begin() {
 	[ "$1" != 0 ] || as_user cat "$M/status.json" | jq -r '.daemon | .pid, .supervisor_pid' >>"$T/daemons"
 }
 
+mkdir "$T/roots"
+M=$T/roots begin 1 "mount as root, or for a private mount use a local directory that you own"
+grep -qsx user_allow_other /etc/fuse.conf ||
+	check "the advice for allow_other" grep -F /etc/fuse.conf <(as_user "$T/bin/loktfs" -o "state=$T/home/s,allow_other" "$M" 2>&1)
+
 sleep 1000 9>"$M/early" & # root's: its files are not to be seen
 theirs=$!
 wait_until 5 test -e "$M/early" || fail "the early job does not begin"

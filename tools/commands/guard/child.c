@@ -16,6 +16,12 @@
 
 #define SHELL_FDS 10 /* dash can redirect only the descriptors below */
 
+/* Under -c, only the last command of a pipe or a list decides the outcome. */
+#define SHELL_ADVICE                                                                               \
+	"; it needs a shell, so give guard -c 'THE WHOLE LINE' instead of --; "                    \
+	"with a pipe, write -- bash -o pipefail -c 'THE WHOLE LINE', or a failure stays hidden; "  \
+	"for a ';' or a secret, see \"LINES WITH A NOTE\" in lokt-jobs(7)"
+
 /* Returns true if MAKEFLAGS names this descriptor as one of make's jobserver. make closes those for a command that it does
  * not take for another make, but leaves the variable. */
 static bool is_jobserver(int fd)
@@ -64,9 +70,7 @@ int command_exec(char **argv, int fd)
 	const bool missing = errno == ENOENT;
 
 	say("%s: %s%s", argv[0], missing ? "command not found" : strerror(errno),
-		needs_shell(argv[0])
-			? "; it needs a shell, so give guard -c 'THE WHOLE LINE' instead of --"
-			: "");
+		needs_shell(argv[0]) ? SHELL_ADVICE : "");
 	return missing ? 127 : 126;
 }
 
