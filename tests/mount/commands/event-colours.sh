@@ -25,7 +25,7 @@ red='job-broken job-failed job-guarded'
 ! happened '.name == "job-killed" and .reason == "killed"' || red+=' job-killed'
 
 for command in audit top; do
-	shows 120x70 "$LOKT" $command
+	shows 120x70 "$LOKT" $command --mount "$M"
 	sees 'auto-prune +job-killed'
 	sees 'job-normal.* held '
 	same "the red events of $command" "$red" "$(red_names)"

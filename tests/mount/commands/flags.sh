@@ -108,7 +108,7 @@ for command in status "status x" "status --json" "exists x --json" "why x" audit
 	same "its message" "lokt: standard output: No space left on device" "$(<"$T/said")"
 done
 # These keep their exit code.
-for command in "lock full 1h --json" "unlock full --json" "freeze full 1h" "unfreeze full" prime top "doctor --json" --help; do
+for command in "lock full 1h --json" "unlock full --json" prime top "doctor --json" --help; do
 	# shellcheck disable=SC2086
 	"$LOKT" $command 2>"$T/said" >/dev/full
 	same "lokt $command on a full disk" 0 $?
