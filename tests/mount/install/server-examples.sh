@@ -7,10 +7,11 @@
 #	cancel   cancels all waits
 #	finish   lets the work end
 #	race     cancels 100 waits at about the time of their grant, and prints "raced"
+#	fork     only in Python. Prints "busy", lets no other thread run until the next line, and then forks a worker
 # shellcheck disable=SC2154 # hold and queue set their variables
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
-need go node python3 setpriv setsid
+need go node prlimit python3 setpriv setsid
 
 examples=$lib_tree/examples drivers=$lib_tree/tests/mount/install/server-drivers
 cp "$examples/server.go" "$drivers/driver.go" .
@@ -127,6 +128,50 @@ stalled() {
 	shows '.state == "free"'
 }
 
+# The shell that holds the lock cannot start a command. Root has no process limit, so a descriptor limit stops its shell.
+js_at_limit() {
+	tell lock got
+	check "prlimit" prlimit --pid "$(status "$name" .holder.pid)" --nproc=1 --nofile=4
+	prints stopping
+	code 2 guard "$name" -w 1s -- true
+	tell finish 'failed.*lost the lock'
+	shows '.state == "free"'
+}
+
+# The server forks after the open has returned, but before the holder's thread has seen the descriptor.
+py_forks_at_grant() {
+	hold holder "$name"
+	tell lock
+	shows '.waiters != []'
+	tell fork busy
+	let_go "$holder"
+	shows '.state == "held" and .waiters == []'
+	tell '' got
+	tell finish "done"
+	shows '.state == "free"'
+}
+
+# Each cancel sends a signal, and the socket through which signals wake the loop has room for fewer than 300.
+py_many_cancels() {
+	hold holder "$name"
+	for _ in {1..600}; do tell lock; done
+	shows '.waiters | length == 600'
+	tell cancel cancelled
+	shows '.waiters == []'
+	tell alive alive
+	let_go "$holder"
+	refute "the server has printed an error" grep -v 'alive\|cancelled' out
+}
+
+# play STORY: runs it with a new server in $language.
+play() {
+	name=$language-$1
+	serve
+	$1
+	kill -KILL "$server" 2>/dev/null
+	wait "$server" 2>/dev/null || :
+}
+
 # stories HOME: the servers use the mount HOME, and their rivals $M.
 stories() {
 	home=$1
@@ -134,11 +179,7 @@ stories() {
 		language=${example: -2}
 		[[ $(LOKT_MOUNT=$home "$example" plain) = "working with token "[1-9]* ]] || fail "$example does not work"
 		for story in rivals races cancels drains killed_waiting broken frozen stalled; do
-			name=$language-$story
-			serve
-			$story
-			kill -KILL "$server" 2>/dev/null
-			wait "$server" 2>/dev/null || :
+			play $story
 		done
 	done
 }
@@ -146,6 +187,9 @@ stories() {
 export LOKT_MOUNT=$M
 lokt_start
 stories "$M"
+language=js play js_at_limit
+language=py play py_forks_at_grant
+language=py play py_many_cancels
 etcd_start 1 --unsafe-no-fsync
 host_start a session_ttl=5m
 host_start b session_ttl=5m

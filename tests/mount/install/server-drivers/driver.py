@@ -1,5 +1,6 @@
 """Drives examples/server.py. ../server-examples.sh describes the commands and the output."""
 import asyncio
+import ctypes
 import os
 import signal
 import sys
@@ -7,13 +8,27 @@ import sys
 from server import with_lock
 
 
+def fork_worker(before=lambda: None):
+    """Like a pool's worker, the child lives as long as the server."""
+    reader, writer = os.pipe()
+    before()
+    if os.fork() == 0:
+        os.close(writer)
+        os.read(reader, 1)
+        os._exit(0)
+
+
+def block_threads():
+    """Keeps the interpreter's lock until a line of input arrives. A call through PyDLL does not release that lock."""
+    sys.setswitchinterval(1000)
+    libc = ctypes.PyDLL(None)
+    libc.write(1, b"busy\n", 5)
+    libc.read(0, ctypes.create_string_buffer(1), 1)
+
+
 async def serve(path, finish):
     async def work(token):
-        reader, writer = os.pipe()
-        if os.fork() == 0:  # like a pool's worker, this child lives as long as the server
-            os.close(writer)
-            os.read(reader, 1)
-            os._exit(0)
+        fork_worker()
         print("got", token)
         try:
             await finish.wait()
@@ -50,6 +65,8 @@ async def main():
                 task.cancel()
         elif command == "finish":
             finish.set()
+        elif command == "fork":
+            fork_worker(before=block_threads)
         elif command == "race":
             await race(sys.argv[1])
         else:
