@@ -5,7 +5,7 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
-need meson perl findmnt
+need meson perl findmnt readelf
 own_mounts
 others_mount
 mkdir "$T/layer" && mount -t tmpfs none "$T/layer" && mkdir "$T/layer"/{etc,work} &&
@@ -31,7 +31,13 @@ lokt_start
 hold holder x
 check "a user's mount" as_user "$T/bin/loktfs" "$(as_user mkdir "$private" && echo "$private")"
 as_user cat "$private/status.json" | jq .daemon.pid >>"$T/daemons"
-SUDO_UID=$user CFLAGS=-O0 "$lib_tree/tools/install" --prefix "$prefix" >installed 2>&1 || fail "$(<installed)"
+# -Og is the quickest level at which _FORTIFY_SOURCE works.
+SUDO_UID=$user CFLAGS='-Og -frecord-gcc-switches' "$lib_tree/tools/install" --prefix "$prefix" >installed 2>&1 || fail "$(<installed)"
+readelf -W --dynamic --segments --dyn-syms --string-dump=.GCC.command.line "$prefix/sbin/loktfs" >elf
+for mark in __stack_chk_fail printf_chk GNU_RELRO BIND_NOW 'Flags:.* PIE'; do
+	check "the daemon is hardened: $mark" grep -q "$mark" elf
+done
+check "the user's CFLAGS apply too" grep -qe ' -Og' elf
 
 same "the exempt units" loktfs@mnt-lokt.service "$(exempt)"
 refute "the package's file is taken" test -e $packaged
