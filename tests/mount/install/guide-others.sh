@@ -19,9 +19,9 @@ done
 printf '#!/bin/sh\n' | install /dev/stdin bin/git # guide-truth.sh has the real one
 printf '#!/bin/sh\necho upgrade >>ran\nexit "$(cat gate)"\n' | install /dev/stdin upgrade.sh
 
-# recipe TEXT: prints the guide's first statement that begins so, with its further lines.
+# recipe TEXT: prints the guide's first statement that begins so, with its further lines. It leaves out enclosing parentheses.
 recipe() {
-	awk -v text="$1" '{ sub(/^\$ /, "") } index($0, text) == 1 { on = 1 } on { print; if (!/&&$/) exit } END { exit !on }' \
+	awk -v text="$1" '{ sub(/^(\$ | +)/, "") } index($0, text) == 1 { on = 1 } on { print; if (!/&&$/) exit } END { exit !on }' \
 		"$lib_tree/tools/docs/README.md" || fail "the guide lacks: $1"
 }
 

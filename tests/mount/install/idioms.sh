@@ -2,7 +2,7 @@
 # suites: once long
 # The shell idioms of all pages and examples keep two jobs apart, in each shell. Every idiom meets a mount that grants,
 # refuses, stops while it waits, is absent, and is dead. An idiom with files alone also meets a rival, a freeze, a job that
-# closes its descriptors, and the end of its time limit.
+# closes its descriptors, and the end of its time limit. The idioms for scripts also run under `set -eu`.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/idioms-lib.sh" || exit 1
 
@@ -25,7 +25,11 @@ for script in examples/*.sh; do
 done
 idiom_add examples/cron.sh "\$sh \$examples/cron.sh backup job"
 idiom_add examples/deploy.sh "\$sh \$examples/deploy.sh job web"
-idiom_add examples/agents.sh "\$sh \$examples/agents.sh ada take main.c && job"
+idiom_add examples/agents.sh "\$sh \$examples/agents.sh ada take main.c || exit"
+# lokt(5) shows a lease with options as a change to its script.
+options=$("$MANUAL" block lokt.5 'true >$my') || fail "lokt(5) has no lease with options"
+lease=$("$MANUAL" block lokt.5 'echo 10m >$my') || fail "lokt(5) has no script with a lease"
+idiom_add tools/docs/lokt.5.md "${lease/'echo 10m >$my'/$options}"
 
 # Only the guide and lokt(5) show a lease without a label, and in no recipe for a job.
 same "leases without a label" $'tools/docs/README.md\ntools/docs/lokt.5.md' \
@@ -59,10 +63,10 @@ touch {more,rows}.csv
 export PATH=$T/bin:$PATH LOKT_MOUNT=$M mount=$M examples=$lib_tree/examples host=web BUILD_ID=1 BRANCH=feature/login
 
 # shell_run SHELL TEXT: runs the text with -c, where a shell may replace itself by its last command. But `exec 9>` is
-# taught only for script files.
+# taught only for script files, and `set -eu` begins one.
 shell_run() {
 	local how=(-c "$2")
-	if [[ $2 = 'exec '* ]]; then
+	if [[ $2 = @(exec|set -eu)* ]]; then
 		how=("$T/script.$BASHPID")
 		echo "$2" >"${how[0]}"
 	fi
@@ -70,9 +74,20 @@ shell_run() {
 	sh=${1/zsh/bash} $1 "${how[@]}" >"$T/out" 2>&1 </dev/null
 }
 
-# run NUMBER SHELL: runs one idiom. The file ran/NUMBER.SHELL appears if it gets to its job.
+# strict TEXT: prints a script with `set -eu`, in which the job has a second step and another line follows the text.
+# A text that joins its own steps with && keeps them, since a shell ignores set -e there.
+strict() {
+	echo 'set -eu'
+	[[ $1 =~ job(\ \"[^\ ]*)?\ \&\& ]] || echo 'job() { env job; echo second >>"$RAN"; }'
+	printf '%s\n' "$1" 'echo after >>"$RAN"'
+}
+
+# run NUMBER SHELL: runs one idiom, with STRICT as a strict script. The file ran/NUMBER.SHELL appears if it gets to its job,
+# or to the line after it.
 run() {
-	RAN=$T/ran/$1.$2 shell_run "$2" "${idioms[$1]}"
+	local text=${idioms[$1]}
+	[ -z "${STRICT-}" ] || text=$(strict "$text")
+	RAN=$T/ran/$1.$2 shell_run "$2" "$text"
 }
 
 # launch NUMBER…: runs these in every shell, in the background; sets pids.
@@ -123,6 +138,10 @@ unset 'idioms[-1]' 'origins[-1]'
 # lokt waits a minute for a mount to appear, which guard-before-mount.sh tests. CUT ends that wait.
 CUT=5 launch "${!idioms[@]}"
 stop "while nothing is mounted"
+# The lines of lokt-jobs(7) are for crontabs.
+mapfile -t scripted < <(for i in "${!idioms[@]}"; do [[ ${origins[i]} = *lokt-jobs* ]] || echo "$i"; done)
+STRICT=1 CUT=5 launch "${scripted[@]}"
+stop "under set -eu while nothing is mounted"
 same "files below the mount point" "" "$(ls -A "$M")"
 
 # Each gets to its job on a mount that grants. The log then tells which of them lock or create something.
@@ -222,6 +241,52 @@ for i in "${takers[@]}"; do
 	done
 done
 
+# ---- under set -eu ----
+
+# strictly CODE: runs $text as a strict script whose first step exits with this code. Sets steps to what has run.
+strictly() {
+	: >steps
+	RAN=$T/steps CODE=$1 shell_run "$shell" "$(strict "$text")"
+	local code=$?
+	steps=$(<steps)
+	return $code
+}
+
+is_free() {
+	! is_held
+}
+
+strict_success() {
+	strictly 0 && [[ $steps = step*after ]] || wrong "a strict script stops after a success: $(<out)"
+}
+
+# The leases of `lokt lock` and agents.sh are meant to outlast their scripts.
+strict_failure() {
+	strictly 3 && wrong "a strict script continues after a failure"
+	[ "$steps" = step ] || wrong "the second step runs after the first has failed"
+	[[ $text =~ lokt\ lock|agents.sh ]] || wait_until 10 is_free || wrong "a failed job keeps its lock"
+	[[ $text != *'echo "exit'* ]] || same "the outcome of: $text" failed "$(jq -r '.jobs[] | select(.name == "backup").last.result' "$M/jobs.json")"
+}
+
+# A rival has the lease. Only an idiom with timeout= waits for it.
+strict_refusal() {
+	[[ $text = *leases/* && $text != *timeout=* ]] || return 0
+	echo 1h >"$M/leases/db@owner=rival"
+	strictly 0 && wrong "a strict script succeeds after a refusal"
+	same "the steps after a refusal of: $text" "" "$steps"
+}
+
+for i in "${scripted[@]}"; do
+	text=${idioms[i]}
+	[[ ! $text =~ ^(lokt|echo)\ renew ]] || continue
+	for shell in "${shells[@]}"; do
+		for scene in strict_success strict_failure strict_refusal; do
+			$scene
+			mount_clear
+		done
+	done
+done
+
 # ---- no idiom was overlooked ----
 
 same "the idioms of each file" "$(
@@ -232,7 +297,7 @@ same "the idioms of each file" "$(
 		1 examples/cron.sh
 		3 examples/deploy.sh
 		3 fs/files/views/readme.txt
-		29 tools/docs/README.md
+		28 tools/docs/README.md
 		3 tools/docs/lokt-cluster.7.md
 		1 tools/docs/lokt-guard.7.md
 		22 tools/docs/lokt-jobs.7.md
@@ -240,7 +305,7 @@ same "the idioms of each file" "$(
 		20 tools/docs/lokt.5.md
 	END
 )" "$(printf '%s\n' "${origins[@]}" | sort | uniq -c | sed 's/^ *//')"
-same "those that take something, and those with files alone" "86 32" "${#takers[@]} $alone"
+same "those that take something, and those with files alone" "85 31" "${#takers[@]} $alone"
 
 # ---- refusals, and the end of the mount ----
 

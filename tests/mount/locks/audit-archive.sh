@@ -8,7 +8,7 @@ mkdir -p var/log/lokt
 all=$T/var/log/lokt/all.jsonl
 lokt_start audit_max=256K
 recipe all.jsonl >keep.sh
-check "the first run" sh keep.sh
+check "the first run, in a strict shell" bash -euo pipefail keep.sh
 for ((round = 0; round < 12; round++)); do
 	for ((i = 0; i < 100; i++)); do
 		: >"$L/job"
