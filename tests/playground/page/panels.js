@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { Chain } from '../../../tools/playground/page/lib/chain.js';
-import { agreed, card, click, exceeds, figure, leader, open, sees, shoot } from './browser.js';
+import { agreed, card, click, exceeds, figure, leader, laptop, open, sees, shoot } from './browser.js';
 
 /** Waits until a canvas has a pixel in one of the style sheet's colours, within a share of its width from the left. */
 export function drawn(page, selector, colour, share = 1) {
@@ -114,4 +114,12 @@ async function phone() {
 	await page.close();
 }
 
-export default { monitor, flood, chain, tabs, hidden, phone };
+/** A panel is drawn only once it is in view, but its buttons need their labels before that. */
+async function labels() {
+	const page = await open(0, laptop);
+	await shoot(page, 'labels');
+	assert.deepEqual(await page.$$eval('button', (all) => all.filter((each) => !each.textContent).map((each) => each.outerHTML)), []);
+	await page.close();
+}
+
+export default { labels, monitor, flood, chain, tabs, hidden, phone };
