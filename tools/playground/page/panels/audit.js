@@ -17,7 +17,7 @@ let held = false;
 
 /** A holder that exits without closing its lock is pruned too, which is normal. @param {Line} line */
 function toneOf({ event, reason }) {
-	return event === 'auto-prune' && reason === 'exited' ? undefined : TONES[event];
+	return event === 'auto-prune' && (reason === 'exited' || reason === 'unknown') ? undefined : TONES[event];
 }
 
 /** @param {Line} line */
