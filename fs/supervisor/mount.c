@@ -55,8 +55,8 @@ static const char *failure_advise(const char *mountpoint, const char *reason)
 	if (strstr(reason, "mount failed") || geteuid() == 0)
 		return "check that no AppArmor, SELinux or seccomp profile forbids "
 		       "mount(2); " ADVICE_CONTAINER;
-	if (strstr(reason, "fuse.conf"))
-		return "mount as root, or ask root to add that line to /etc/fuse.conf";
+	if (strstr(reason, "user_allow_other"))
+		return "mount as root, or ask root to add user_allow_other to /etc/fuse.conf";
 	return "mount as root, or for a private mount use a local directory that you own";
 }
 

@@ -301,7 +301,7 @@ static int arguments_run(int argc, char **argv)
 						     : command_refuse(argv[at], argv[at + 1]);
 }
 
-/* Lost output does not change the exit code here, since the command may have taken a lease. */
+/* Keeps the exit code if output is lost. After an error code, a script would not release a lease that the command has taken. */
 int main(int argc, char **argv)
 {
 	const int code = arguments_run(argc, argv);

@@ -20,7 +20,8 @@ bool event_ends(const char *kind);
 /* All but its time and kind: "deploy  ada  pid 4123  token 91  waited 12 ms". */
 void event_spell(char out[EVENT_TEXT], const cJSON *event);
 
-/* Returns true if the event is shown in red: something is broken, a holder is killed, or a job reports a failure. */
+/* Returns true if the event is shown in red: a holder is killed, a job reports a failure, or the event is a break. A break
+ * is the forced end or the expiry of a hold, the forced end of a cooldown, or a corrupt log. */
 bool event_is_red(const cJSON *event);
 
 /* The escape sequence for the colour of an event; "" for none. */

@@ -107,6 +107,7 @@ for command in status "status x" "status --json" "exists x --json" "why x" audit
 	same "lokt $command on a full disk" 1 $?
 	same "its message" "lokt: standard output: No space left on device" "$(<"$T/said")"
 done
+same "the messages of export" 1 "$("$LOKT" export 2>&1 >/dev/full | grep -c 'No space')"
 # These keep their exit code.
 for command in "lock full 1h --json" "unlock full --json" prime top "doctor --json" --help; do
 	# shellcheck disable=SC2086

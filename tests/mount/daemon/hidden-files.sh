@@ -49,7 +49,8 @@ rm -r "$M/other"
 # A link may lead into the mount, before it has a server.
 for name in locks run; do
 	ln -s "$M/files" "$M/$name"
-	check "a mount over the link $name" timeout -s KILL 60 "$LOKTFS" -o "state=$S" "$M"
+	timeout -s KILL 60 "$LOKTFS" -o "state=$S" "$M" >>"$T/daemon.log" 2>&1 ||
+		{ umount -cf "$M"; fail "loktfs does not mount over the link $name"; }
 	lokt_started
 	doctor 0 '(ok|warn) +hidden '
 	lokt_stop

@@ -17,10 +17,10 @@
 #define SHELL_FDS 10 /* dash can redirect only the descriptors below */
 
 /* Under -c, only the last command of a pipe or a list decides the outcome. */
-#define SHELL_ADVICE                                                                               \
-	"; it needs a shell, so give guard -c 'THE WHOLE LINE' instead of --; "                    \
-	"with a pipe, write -- bash -o pipefail -c 'THE WHOLE LINE', or a failure stays hidden; "  \
-	"for a ';' or a secret, see \"LINES WITH A NOTE\" in lokt-jobs(7)"
+#define SHELL_ADVICE                                                                                     \
+	"; it needs a shell, so give guard -c 'THE WHOLE LINE' instead of --. "                          \
+	"For a pipe, write -- bash -o pipefail -c 'THE WHOLE LINE', since -c hides failures in a pipe. " \
+	"For a ';' or a secret, see \"LINES WITH A NOTE\" in lokt-jobs(7)"
 
 /* Returns true if MAKEFLAGS names this descriptor as one of make's jobserver. make closes those for a command that it does
  * not take for another make, but leaves the variable. */

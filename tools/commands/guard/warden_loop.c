@@ -342,7 +342,7 @@ _Noreturn void warden_run(const struct duty *duty, struct watchdog *watchdog,
 			(struct survivors){0});
 		loop_exit(&loop);
 	}
-	/* This also leaves two free descriptors under any limit, which a search for the job's processes needs. */
+	/* Closing both ends frees the two descriptors that a search for the job's processes needs. */
 	close(launch->gate[0]);
 	close(launch->gate[1]);
 	for (;;)

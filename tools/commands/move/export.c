@@ -99,6 +99,7 @@ static int text_print(const struct text *text)
 		(!file || fsync(STDOUT_FILENO) == 0 || errno == EINVAL))
 		return CODE_OK;
 	say("cannot write the export: %s; it is incomplete", strerror(errno));
+	clearerr(stdout);
 	return CODE_ERROR;
 }
 
