@@ -32,4 +32,8 @@
 /* Ends a warning about a mount that hides a directory `run` or `locks`. */
 #define ADVICE_OVERLAP "jobs may have overlapped; " ADVICE_LOCK_FILES
 
+/* Follows the mount point in each warning that a mount lacks its earlier locks. `lokt mount` finds those lines in the unit's
+ * journal by these words. */
+#define WAS_SERVED " was served "
+
 #endif

@@ -40,6 +40,19 @@ void occupant_sign(int lock, const char *mountpoint)
 			strerror(errno));
 }
 
+void occupant_restore(int lock, const char *mountpoint, int64_t since_ns)
+{
+	const struct timespec since = {.tv_sec = (time_t)(since_ns / 1000000000),
+		.tv_nsec = (long)(since_ns % 1000000000)};
+
+	if (since_ns == 0) {
+		file_shorten(lock, 0);
+		return;
+	}
+	occupant_sign(lock, mountpoint);
+	futimens(lock, (struct timespec[]){since, since});
+}
+
 /* Reads the mount point that occupant_sign() wrote. Returns false, with errno set, if there is none. */
 static bool signature_read(int lock, char mountpoint[PATH_MAX])
 {

@@ -17,6 +17,9 @@ void occupant_sign(int lock, const char *mountpoint);
  * or 0 with errno set. */
 int64_t occupant_last(const char *path, char mountpoint[PATH_MAX]);
 
+/* Puts back what occupant_last() has read, so that a failed start does not make this directory the latest. */
+void occupant_restore(int lock, const char *mountpoint, int64_t since_ns);
+
 /* Returns true if another process of this machine is seen to have the lock file of `dir` open. */
 bool occupant_is_here(int dir);
 

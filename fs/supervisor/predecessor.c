@@ -5,9 +5,12 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
 
+#include "comeback_facts.h"
+#include "core/base/mount_advice.h"
 #include "core/base/word.h"
 #include "fs/log/recovery.h"
 #include "fs/store/directory.h"
@@ -46,7 +49,8 @@ static void advise(const struct options *options, const struct served *served, b
 			mountpoint, state, finding, command, ours);
 	else
 		message(LOG_WARNING,
-			"%s was served from %s, %s; now using %s%s; to go back, unmount and mount it with %s",
+			"%s" WAS_SERVED
+			"from %s, %s; now using %s%s; to go back, unmount and mount it with %s",
 			mountpoint, state, finding, ours,
 			*served->cluster ? "" : ", with other tokens and files", command);
 }
@@ -146,8 +150,58 @@ void predecessor_machines_warn(const struct options *options)
 		served_each(options, neighbour_warn);
 }
 
+/* Returns the instance of the systemd unit that has started this process, or NULL. */
+static const char *own_instance(const struct options *options)
+{
+	const char *made = getenv("STATE_DIRECTORY");
+
+	return made ? served_unit(made, options->mountpoint) : NULL;
+}
+
+void predecessor_left_warn(const struct options *options, struct comeback_verdict verdict)
+{
+	static char words[4][WORD_QUOTED], stop[WORD_QUOTED + 32];
+	const char *unit = own_instance(options);
+	char why[WHY] = "which is missing or empty";
+	struct served served = {.unit = NULL};
+
+	if (!verdict.left)
+		return;
+	snprintf(served.state, sizeof(served.state), "%s", verdict.left->path);
+	if (!verdict.left->empty && verdict.left->cluster)
+		strcpy(why, "which this mount does not join");
+	else if (!verdict.left->empty)
+		objects(options, &served, why);
+	word_quote(words[0], options->mountpoint);
+	word_quote(words[1], served.state);
+	snprintf(stop, sizeof(stop), "%s%s", unit ? "systemctl stop loktfs@" : "lokt unmount ",
+		unit ? word_quote(words[2], unit) : words[0]);
+	message(LOG_WARNING,
+		"%s" WAS_SERVED "from %s%s, %s; "
+		"the mount now uses %s, WITHOUT those locks; "
+		"to go back, run %s,%s and run as that directory's owner: lokt mount %s -o state=%s%s",
+		words[0], words[1], verdict.left->cluster ? " as a host of a cluster" : "", why,
+		word_quote(words[3], verdict.state), stop,
+		verdict.left->empty ? " mount the missing disk," : "", words[0], words[1],
+		unit ? "; if you have edited the unit, add that option to its OPTIONS instead"
+		     : "");
+}
+
+/* Warns if a mount with state= leaves its earlier service unasked. */
+static void given_check(const struct options *options)
+{
+	const enum state_choice choice = own_instance(options) ? STATE_BY_UNIT : STATE_BY_USER;
+	const struct served *latest = choice == STATE_BY_UNIT ? served_last(options) : NULL;
+
+	predecessor_left_warn(options, comeback_judge(comeback_facts(options, choice, latest)));
+}
+
 bool predecessor_check(const struct options *options)
 {
+	if (options->state_given) {
+		given_check(options);
+		return true;
+	}
 	if (!served_each(options, refuse))
 		return false;
 	served_each(options, warn);

@@ -111,6 +111,37 @@ static void file_put(const struct options *options, const char *text)
 	closedir(base);
 }
 
+/* Writes the path of the mount point's parent, and the name of the mount point's attribute there. */
+static void parent_find(const char *mountpoint, char parent[PATH_MAX], char name[2 * SERVED_NAME])
+{
+	const char *last = strrchr(mountpoint, '/') + 1;
+
+	snprintf(parent, PATH_MAX, "%.*s", (int)(last - mountpoint), mountpoint);
+	served_name(stpcpy(name, ATTRIBUTE), ".", last);
+}
+
+/* Writes the parent's attribute, or removes it if `text` is NULL. */
+static void parent_put(const char *mountpoint, const char *text)
+{
+	char parent[PATH_MAX], name[2 * SERVED_NAME];
+
+	parent_find(mountpoint, parent, name);
+	if (!text || setxattr(parent, name, text, strlen(text), 0) != 0)
+		removexattr(parent, name);
+}
+
+/* `own` is the mount point's attribute. Replaces it if the parent has a newer one. */
+static void parent_get(const char *mountpoint, char own[TEXT])
+{
+	char parent[PATH_MAX], name[2 * SERVED_NAME], text[TEXT] = "";
+	struct progress above, below;
+
+	parent_find(mountpoint, parent, name);
+	getxattr(parent, name, text, sizeof(text) - 1);
+	if (text_parse(text, &above) && (!text_parse(own, &below) || above.wall_ms > below.wall_ms))
+		strcpy(own, text);
+}
+
 /* Returns the state directory's mark of tokens. If that is gone, the last note has the best estimate. */
 static uint64_t tokens_read(const struct options *options, const struct progress *last)
 {
@@ -121,8 +152,8 @@ static uint64_t tokens_read(const struct options *options, const struct progress
 	return mark > last->tokens ? mark : last->tokens;
 }
 
-/* Parses the newer of the attribute's text and the file. An attribute that can no longer be written is out of date. Changes
- * `progress` only if it returns true. `remote` says that the mount point is on a network file system. */
+/* Parses the newer of the attribute's text and the file. An attribute that can no longer be written is out of date. Returns
+ * false if neither is a note. `remote` says that the mount point is on a network file system. */
 static bool notes_read(const struct options *options, const char *attribute, bool remote,
 	struct progress *progress)
 {
@@ -142,9 +173,10 @@ static bool notes_read(const struct options *options, const char *attribute, boo
 		state = filed_state;
 		parsed = filed;
 	}
-	if (!state || !served_same_place(state, options->state))
+	if (!state)
 		return false;
 	*progress = parsed;
+	snprintf(progress->state, sizeof(progress->state), "%s", state);
 	return true;
 }
 
@@ -163,38 +195,50 @@ static bool seen_copy(const struct seen *seen, struct seen *copy)
 void progress_write(const struct options *options, int below, const struct seen *seen)
 {
 	struct chain_head line;
-	struct seen copy;
+	struct seen copy = {0};
 	struct progress last = {0};
 	struct statfs fs;
 	char text[TEXT] = "";
 
-	if (options->uplink.cluster) {
-		fremovexattr(below, ATTRIBUTE);
-		file_put(options, NULL);
-		return;
-	}
-	if (!seen_copy(seen, &copy))
+	if (!options->uplink.cluster && !seen_copy(seen, &copy))
 		return;
 	line = seen_head(&copy);
 	fgetxattr(below, ATTRIBUTE, text, sizeof(text) - 1);
+	parent_get(options->mountpoint, text);
 	/* A request by path would go to our own mount, and hang if its server has just ended. */
-	notes_read(options, text, fstatfs(below, &fs) == 0 && magic_is_remote((uint32_t)fs.f_type),
-		&last);
+	const bool remote = fstatfs(below, &fs) == 0 && magic_is_remote((uint32_t)fs.f_type);
+
+	if (notes_read(options, text, remote, &last) &&
+		!served_same_place(last.state, options->state))
+		last.tokens = 0;
 	snprintf(text, sizeof(text), "%" PRIu64 " %.64s %" PRIu64 " %" PRIu64 " %" PRId64 " %s",
 		line.seq, line.seq ? line.h : "-", seen_end(&copy), tokens_read(options, &last),
 		clock_now().wall_ms, options->state);
-	if (fsetxattr(below, ATTRIBUTE, text, strlen(text), 0) != 0) {
+	const int err = fsetxattr(below, ATTRIBUTE, text, strlen(text), 0) == 0 ? 0 : errno;
+
+	if (err)
 		fremovexattr(below, ATTRIBUTE); /* it is out of date */
-		file_put(options, text);
-	} else {
-		file_put(options, served_is_volatile(options, below) ? text : NULL);
-	}
+	parent_put(options->mountpoint, err == EPERM ? text : NULL);
+	file_put(options, err || served_is_volatile(options, below) ? text : NULL);
 }
 
-bool progress_read(const struct options *options, struct progress *progress)
+bool progress_last(const struct options *options, struct progress *progress)
 {
 	char text[TEXT] = "";
 
 	getxattr(options->mountpoint, ATTRIBUTE, text, sizeof(text) - 1);
+	/* A directory that was made again has no past. It has no attribute, and is not immutable. */
+	if (*text || (access(options->mountpoint, W_OK) != 0 && errno == EPERM))
+		parent_get(options->mountpoint, text);
 	return notes_read(options, text, directory_is_remote(options->mountpoint), progress);
+}
+
+bool progress_read(const struct options *options, struct progress *progress)
+{
+	struct progress last;
+
+	if (!progress_last(options, &last) || !served_same_place(last.state, options->state))
+		return false;
+	*progress = last;
+	return true;
 }

@@ -3,10 +3,11 @@
  *
  * The note is an extended attribute of the directory that the mount covers. If that cannot be written or would not
  * survive a reboot, the note is a file in the default state directory, unless the log is in that directory too.
- * The note is never synced to the disk. */
+ * If the mount point is immutable, its parent gets the attribute too. The note is never synced to the disk. */
 #ifndef FS_PROGRESS_H
 #define FS_PROGRESS_H
 
+#include <limits.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -18,15 +19,19 @@ struct progress {
 	uint64_t end;           /* the log offset at which the last line ends */
 	uint64_t tokens;        /* a number above every token granted so far; 0 if not known */
 	int64_t wall_ms;        /* when the note was written */
+	char state[PATH_MAX];   /* the state directory */
 };
 
-/* Records at the mount point that the log has reached the line `seen`. For a cluster's host it removes that record
- * instead. `below` is a descriptor of the directory that the mount covers, or -1. A failure is not reported, since
+/* Records at the mount point that the log has reached the line `seen`. The record of a cluster's host has no
+ * line. `below` is a descriptor of the directory that the mount covers, or -1. A failure is not reported, since
  * served_note() warns of it. */
 void progress_write(const struct options *options, int below, const struct seen *seen);
 
 /* Reads what progress_write() has recorded. Returns false if there is no record for this state directory. Call it only
  * while nothing is mounted at the mount point. */
 bool progress_read(const struct options *options, struct progress *progress);
+
+/* As progress_read(), but the record may be of any state directory. */
+bool progress_last(const struct options *options, struct progress *progress);
 
 #endif

@@ -8,12 +8,14 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "comeback_facts.h"
 #include "core/base/linux.h"
 #include "core/base/text.h"
 #include "core/base/word.h"
 #include "fs/store/state_file.h"
 #include "fs/system/message.h"
 #include "option_def.h"
+#include "predecessor.h"
 #include "served.h"
 
 #define NAME "options"
@@ -94,18 +96,35 @@ static void state_name(const struct options *options, bool second, char state[PA
 	snprintf(state, PATH_MAX, "%s/%s", options->state, name);
 }
 
+/* Writes the directory to use if a search ends at `latest`. That may be a copy, or a stand-in for a missing directory. */
+static void state_confirm(
+	const struct options *options, const struct served *latest, char state[PATH_MAX])
+{
+	const struct comeback_verdict verdict =
+		comeback_judge(comeback_facts(options, STATE_BY_SEARCH, latest));
+
+	predecessor_left_warn(options, verdict);
+	snprintf(state, PATH_MAX, "%s", verdict.state);
+}
+
 /* Returns false, after a message, if the user has to choose. */
 static bool state_find(const struct options *options, char state[PATH_MAX])
 {
 	const struct served *last = options->state_given ? NULL : served_last(options);
+	struct served fresh = {.match = MARK_NONE};
 	char words[3][WORD_QUOTED];
 
-	if (options->state_given || (last && last->match > MARK_UNCERTAIN)) {
-		snprintf(state, PATH_MAX, "%s", last ? last->state : options->state);
+	if (options->state_given) {
+		snprintf(state, PATH_MAX, "%s", options->state);
 		return true;
 	}
-	state_name(options, last != NULL, state);
-	if (!last || last->match == MARK_OTHER)
+	state_name(options, last != NULL, fresh.state);
+	if (!last || last->match > MARK_UNCERTAIN) {
+		state_confirm(options, last ? last : &fresh, state);
+		return true;
+	}
+	strcpy(state, fresh.state);
+	if (last->match == MARK_OTHER)
 		return true;
 	word_quote(words[0], options->mountpoint);
 	message(LOG_ERR,

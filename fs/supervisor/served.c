@@ -80,7 +80,7 @@ static bool attribute_write(const struct options *options, int below)
 	return fsetxattr(below, ATTRIBUTE, note, (size_t)len, 0) == 0 && fsync(below) == 0;
 }
 
-static bool attribute_read(const char *mountpoint, struct served *served)
+bool served_noted(const char *mountpoint, struct served *served)
 {
 	char note[NOTE] = "";
 	const char *state =
@@ -204,7 +204,7 @@ bool served_by_own(const struct options *options)
 {
 	struct served noted;
 
-	return attribute_read(options->mountpoint, &noted) && !*noted.cluster &&
+	return served_noted(options->mountpoint, &noted) && !*noted.cluster &&
 		served_same_place(noted.state, options->state);
 }
 
@@ -219,8 +219,7 @@ const char *served_unit(const char *state, const char *mountpoint)
 	return served_same_place(path, mountpoint) ? state + len : NULL;
 }
 
-/* Returns when the last daemon of `state` started, if that was at this mount point. Else returns 0, with errno set. */
-static int64_t served_since(const char *state, const char *mountpoint)
+int64_t served_since(const char *state, const char *mountpoint)
 {
 	char signed_for[PATH_MAX], path[PATH_MAX];
 	const int64_t since_ns = occupant_last(state, signed_for);
@@ -303,7 +302,7 @@ bool served_each(const struct options *options,
 
 	if (search.ours_ns && mark_judge(options->state, &noted.mark) == MARK_OTHER)
 		search.ours_ns = 0;
-	if (attribute_read(mountpoint, &noted)) {
+	if (served_noted(mountpoint, &noted)) {
 		const bool ours = served_same_place(noted.state, options->state);
 
 		noted.unit = served_unit(noted.state, mountpoint);

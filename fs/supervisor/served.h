@@ -11,6 +11,7 @@
 
 #include <limits.h>
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "fs/store/machine_mark.h"
 #include "options.h"
@@ -37,9 +38,17 @@ void served_note(const struct options *options, int below);
  * served_note() it does not warn of a failure, since an earlier supervisor may have made the record. */
 void served_note_covered(const struct options *options, int below);
 
+/* Reads `state` and `cluster` from the mount point's extended attribute. Returns false if there is none. Call it only while
+ * nothing is mounted there. */
+bool served_noted(const char *mountpoint, struct served *served);
+
 /* Returns true if the mount point's extended attribute says that the state directory in `options` served it last, as a
  * single host. Call it only while nothing is mounted there. */
 bool served_by_own(const struct options *options);
+
+/* Returns when the last daemon of `state` started, in nanoseconds since 1970, if that was at this mount point. Else returns 0,
+ * with errno set. */
+int64_t served_since(const char *state, const char *mountpoint);
 
 /* Calls `visit` for each state directory that may have served the mount point more recently than options->state. It
  * visits options->state too if that served a cluster, and may visit a directory twice. Stops and returns false if

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "core/base/mount_advice.h"
 #include "fs/log/recovery.h"
 #include "fs/store/directory.h"
 #include "fs/store/segment.h"
@@ -81,7 +82,7 @@ static bool loss_report(
 			options->mountpoint, options->state, loss_cause(loss), strerror(err));
 	else
 		message(LOG_WARNING,
-			"%s was served before, but its state directory %s %s: "
+			"%s" WAS_SERVED "before, but its state directory %s %s: "
 			"earlier holds, leases, freezes and files may be lost, and tokens jump to %" PRIu64
 			"; %s",
 			options->mountpoint, options->state, loss_cause(loss), token,

@@ -380,7 +380,7 @@ static bool kept_make(struct supervisor *supervisor, bool missing)
 	kernel_check();
 	if (!mountpoint_prepare(options->mountpoint))
 		return false;
-	if (!options->state_given && !predecessor_check(options))
+	if (!predecessor_check(options))
 		return false;
 	served_path(options->mountpoint, point);
 	if ((kept->lock = directory_claim(options->state, point)) < 0)
@@ -435,14 +435,18 @@ int supervise(struct options *options, int launcher)
 {
 	struct supervisor supervisor = {.options = options, .launcher = launcher, .kept.lock = -1};
 	const bool missing = access(options->state, F_OK) != 0;
-	const bool first = occupant_last(options->state, (char[PATH_MAX]){0}) == 0;
+	char last_point[PATH_MAX];
+	const int64_t last_ns = occupant_last(options->state, last_point);
 
 	if (kept_make(&supervisor, missing)) {
 		supervisor.head->started_wall_ms = clock_now().wall_ms;
 		go_on(&supervisor, true);
 	}
-	if (first && !supervisor.told && supervisor.kept.lock >= 0)
-		attempt_forget(options, missing);
+	if (!supervisor.told && supervisor.kept.lock >= 0) {
+		occupant_restore(supervisor.kept.lock, last_point, last_ns);
+		if (last_ns == 0)
+			attempt_forget(options, missing);
+	}
 	return supervisor.told ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/output.h"
@@ -63,13 +64,17 @@ bool remount_needs_root(const char *path)
 {
 	struct mount_line mounted;
 	char dir[PATH_MAX], *slash;
+	struct stat st;
 
 	if (mounts_find(path, &mounted))
 		return mounted.owner != geteuid();
 	snprintf(dir, sizeof(dir), "%s", path);
 	while (access(dir, F_OK) != 0 && errno == ENOENT && (slash = strrchr(dir, '/')))
 		slash[slash == dir] = '\0';
-	return access(dir, W_OK) != 0 && errno == EACCES;
+	if (access(dir, W_OK) == 0)
+		return false;
+	/* An immutable directory gives EPERM to every user. */
+	return errno == EACCES || (errno == EPERM && stat(dir, &st) == 0 && st.st_uid != geteuid());
 }
 
 /* Writes the command that starts a mount which is set up. */

@@ -20,6 +20,7 @@
 #include "client/boot.h"
 #include "client/own_point.h"
 #include "client/setup.h"
+#include "ctrl_c.h"
 #include "own_systemd.h"
 #include "unit_file.h"
 
@@ -120,14 +121,30 @@ static int unit_request(const struct own_unit *unit, const struct launch *launch
 
 /* Returns true if the user's systemd has loaded a unit that is to start this mount. Another install's unit is left alone.
  * Its program may not know requests. */
-static bool unit_provide(struct own_unit *unit, bool boot)
+static bool unit_provide(struct own_unit *unit, bool replace)
+{
+	return (replace ? unit_write(unit) : file_has(unit->path, unit->self)) &&
+		own_systemd_do("daemon-reload", NULL);
+}
+
+/* Starts the mount through its unit, and restores the unit's file if that fails. Returns as unit_request() does. */
+static int unit_try(struct own_unit *unit, const struct launch *launch, bool boot)
 {
 	const bool enabled = access(unit->link, F_OK) == 0;
 
-	return (enabled || boot || own_point_is_linked(unit->point)) && own_systemd_lingers() &&
-		own_systemd_await() &&
-		(enabled && !boot ? file_has(unit->path, unit->self) : unit_write(unit)) &&
-		own_systemd_do("daemon-reload", NULL);
+	if (!(enabled || boot || own_point_is_linked(unit->point)) || !own_systemd_lingers() ||
+		!own_systemd_await())
+		return -1;
+	char *earlier = json_slurp(unit->path);
+
+	ctrl_c_defer();
+	const int code = unit_provide(unit, !enabled || boot) ? unit_request(unit, launch) : -1;
+
+	if (code != CODE_OK && (!enabled || boot))
+		unit_file_restore(unit->path, earlier);
+	ctrl_c_resume(code != CODE_OK);
+	free(earlier);
+	return code;
 }
 
 int own_unit_launch(struct launch *launch, bool boot)
@@ -143,8 +160,8 @@ int own_unit_launch(struct launch *launch, bool boot)
 			text_append(launch->options, sizeof(launch->options), ",bg");
 		return launch_run(launch);
 	}
-	if (unit_locate(&unit, launch->point) && unit_provide(&unit, boot))
-		code = unit_request(&unit, launch);
+	if (unit_locate(&unit, launch->point))
+		code = unit_try(&unit, launch, boot);
 	return code < 0 ? launch_run(launch) : code;
 }
 
@@ -173,9 +190,27 @@ bool own_unit_answer(struct launch *launch, const char *point, int *code)
 	return waits;
 }
 
+/* Writes the unit and enables it. Returns false after a message, with the unit's file as before. */
+static bool unit_enable(struct own_unit *unit)
+{
+	char wants[PATH_MAX], *earlier = json_slurp(unit->path);
+	bool enabled = unit_write(unit);
+
+	snprintf(wants, sizeof(wants), OWN_WANTS, setup_home());
+	folder_make(wants, 0755);
+	if (enabled && symlink(unit->path, unit->link) != 0 && errno != EEXIST) {
+		say("cannot create %s: %s", unit->link, strerror(errno));
+		enabled = false;
+	}
+	if (!enabled)
+		unit_file_restore(unit->path, earlier);
+	free(earlier);
+	return enabled;
+}
+
 bool own_unit_add(const char *point)
 {
-	char advice[REMOUNT_TEXT], wants[PATH_MAX];
+	char advice[REMOUNT_TEXT];
 	struct own_unit unit;
 
 	if (!unit_locate(&unit, point) || geteuid() == 0 || !systemd_runs() ||
@@ -191,14 +226,8 @@ bool own_unit_add(const char *point)
 			advice);
 		return false;
 	}
-	if (!unit_write(&unit))
+	if (!unit_enable(&unit))
 		return false;
-	snprintf(wants, sizeof(wants), OWN_WANTS, setup_home());
-	folder_make(wants, 0755);
-	if (symlink(unit.path, unit.link) != 0 && errno != EEXIST) {
-		say("cannot create %s: %s", unit.link, strerror(errno));
-		return false;
-	}
 	if (own_systemd_is_usable())
 		own_systemd_do("daemon-reload", NULL);
 	return true;

@@ -8,14 +8,18 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/json.h"
 #include "base/output.h"
 #include "base/system.h"
 #include "client/setup.h"
+#include "core/base/mount_advice.h"
+#include "ctrl_c.h"
 #include "unit_file.h"
 
 #define DROP_IN                                                                                    \
 	"lokt-mount.conf" /* sorts before the override.conf of systemctl edit, which so wins */
 #define STOCK_END "state=%S/lokt/%i $OPTIONS %f"
+#define JOURNAL_TEXT 16384
 
 /* systemd replaces ${NAME} and $$ also in the text of %f, so the unit would mount somewhere else. */
 static bool has_variable(const char *point)
@@ -86,18 +90,6 @@ static void drop_in_path(char path[PATH_MAX], const char *point)
 	snprintf(path, PATH_MAX, "/etc/systemd/system/%s.d/" DROP_IN, unit);
 }
 
-static bool drop_in_remove(const char *point)
-{
-	char path[PATH_MAX];
-
-	drop_in_path(path, point);
-	if (unlink(path) != 0)
-		return true;
-	*strrchr(path, '/') = '\0';
-	rmdir(path);
-	return units_reload();
-}
-
 /* Writes the options that the unit does not give itself, escaped for the splitting of $OPTIONS into words. */
 static void extras_find(const struct launch *launch, char extras[2 * LAUNCH_OPTIONS])
 {
@@ -118,22 +110,68 @@ static void extras_find(const struct launch *launch, char extras[2 * LAUNCH_OPTI
 	*to = '\0';
 }
 
-bool service_configure(const struct launch *launch)
+static bool drop_in_write(char *path, const char *extras)
 {
-	static char extras[2 * LAUNCH_OPTIONS];
-	char path[PATH_MAX];
-	FILE *file;
+	FILE *file = unit_file_create(path);
 
-	extras_find(launch, extras);
-	if (!*extras)
-		return drop_in_remove(launch->point);
-	drop_in_path(path, launch->point);
-	if ((file = unit_file_create(path))) {
-		fputs("# Written by lokt mount.\n[Service]\nEnvironment=\"OPTIONS=-o ", file);
+	if (file)
+		fputs("# Written by lokt mount.\n", file);
+	if (file && *extras) {
+		fputs("[Service]\nEnvironment=\"OPTIONS=-o ", file);
 		unit_file_quote(file, extras, false);
 		fputs("\"\n", file);
 	}
-	return unit_file_finish(file, path) && units_reload();
+	return unit_file_finish(file, path);
+}
+
+/* Gives the drop-in file its final text, or removes it and its empty folder if `text` is NULL. */
+static void drop_in_settle(char *path, const char *text)
+{
+	unit_file_restore(path, text);
+	*strrchr(path, '/') = '\0';
+	rmdir(path);
+}
+
+/* Runs systemctl. Ctrl-C ends only that client, and systemd continues. So after the first Ctrl-C this waits again. */
+static bool systemctl_await(const char *verb, const char *unit, bool quiet)
+{
+	const enum patience before = ctrl_c_patience();
+	const char *flag = before == PATIENCE_OVER ? "--no-block" : "-q";
+
+	if (program_call(ARGV("systemctl", flag, verb, unit), NULL, 0, quiet) == 0)
+		return true;
+	if (before != PATIENCE_WHOLE || ctrl_c_patience() != PATIENCE_SHORT)
+		return false;
+	say("waiting for systemd; press Ctrl-C again to cancel, which restores the unit's earlier options");
+	if (strcmp(verb, "restart") == 0)
+		verb = "start"; /* joins the job that is under way */
+	return program_call(ARGV("systemctl", flag, verb, unit), NULL, 0, quiet) == 0;
+}
+
+/* Gives the unit the options of `launch`, and calls `act`. If either fails, it restores the unit's earlier options. */
+static bool options_try(const struct launch *launch, bool (*act)(const char *point))
+{
+	static char extras[2 * LAUNCH_OPTIONS];
+	char path[PATH_MAX];
+
+	extras_find(launch, extras);
+	drop_in_path(path, launch->point);
+	char *earlier = json_slurp(path);
+	const bool changes = earlier || *extras;
+
+	ctrl_c_defer();
+	const bool loaded = !changes ||
+		(drop_in_write(path, extras) && systemctl_await("daemon-reload", NULL, false));
+	const bool done = loaded && ctrl_c_patience() == PATIENCE_WHOLE && act(launch->point);
+
+	/* A file without options goes only now, since a full disk might not take the earlier one back. */
+	if (changes && (!done || !*extras)) {
+		drop_in_settle(path, done ? NULL : earlier);
+		systemctl_await("daemon-reload", NULL, false);
+	}
+	ctrl_c_resume(!done);
+	free(earlier);
+	return done;
 }
 
 /* systemd creates the state directory before the daemon runs. Left behind, it would count as a system mount that is down. */
@@ -145,24 +183,69 @@ static void empty_state_remove(const char *point)
 	rmdir(path);
 }
 
-bool service_start(const char *point, bool undo)
+/* Reads the last `lines` of the unit's journal from the time `since` on. */
+static void unit_journal_read(
+	const char *unit, struct timespec since, const char *lines, char said[JOURNAL_TEXT])
 {
-	char unit[UNIT_ROOM], since[32], match[UNIT_ROOM + 16], said[4096];
+	char from[48], match[UNIT_ROOM + 16];
+
+	snprintf(from, sizeof(from), "--since=@%lld.%06ld", (long long)since.tv_sec,
+		(long)since.tv_nsec / 1000);
+	snprintf(match, sizeof(match), "_SYSTEMD_UNIT=%s", unit);
+	program_call(ARGV("journalctl", "--sync"), NULL, 0, true);
+	program_call(ARGV("journalctl", "-q", "-ocat", "-n", lines, from, match), said,
+		JOURNAL_TEXT, true);
+}
+
+/* Restarts the unit. Prints the daemon's warnings about earlier locks, or else why it has failed. */
+static bool unit_restart(const char *point, bool retries)
+{
+	char unit[UNIT_ROOM], said[JOURNAL_TEXT] = "", *rest = said;
+	struct timespec since;
 
 	unit_name(unit, SETUP_UNIT, point);
-	snprintf(since, sizeof(since), "--since=@%lld", (long long)time(NULL));
-	snprintf(match, sizeof(match), "_SYSTEMD_UNIT=%s", unit);
-	if (program_call(ARGV("systemctl", "restart", unit), NULL, 0, true) == 0)
-		return true;
-	if (undo) {
-		service_do("stop", point);
-		drop_in_remove(point);
+	clock_gettime(CLOCK_REALTIME, &since);
+	const bool started = systemctl_await("restart", unit, true);
+
+	if (!started && !retries) {
+		systemctl_await("stop", unit, false);
 		empty_state_remove(point);
 	}
-	program_call(ARGV("journalctl", "--sync"), NULL, 0, true);
-	program_call(
-		ARGV("journalctl", "-q", "-n1", "-ocat", since, match), said, sizeof(said), true);
-	say("%s does not start%s: %s", unit, undo ? "" : ", and keeps retrying",
-		*said ? said : "see the system log");
-	return false;
+	if (ctrl_c_patience() == PATIENCE_OVER)
+		return started;
+	unit_journal_read(unit, since, started ? "20" : "1", said);
+	if (!started)
+		say("%s does not start%s: %s", unit, retries ? ", and keeps retrying" : "",
+			*said ? said : "see the system log");
+	for (const char *line; started && (line = strsep(&rest, "\n"));)
+		if (strstr(line, WAS_SERVED))
+			fprintf(stderr, "%s\n", line);
+	return started;
+}
+
+static bool unit_start_once(const char *point)
+{
+	return unit_restart(point, false);
+}
+
+static bool unit_enable_await(const char *point)
+{
+	char unit[UNIT_ROOM];
+
+	return systemctl_await("enable", unit_name(unit, SETUP_UNIT, point), false);
+}
+
+bool service_start(const char *point)
+{
+	return unit_restart(point, true);
+}
+
+bool service_launch(const struct launch *launch)
+{
+	return options_try(launch, unit_start_once);
+}
+
+bool service_enable(const struct launch *launch)
+{
+	return options_try(launch, unit_enable_await);
 }

@@ -15,16 +15,18 @@ bool service_is_possible(const char *point);
  * the unit. Also returns true if systemctl fails. It reloads systemd's units first. */
 bool service_is_edited(const char *point);
 
-/* Writes launch::options to a drop-in file of the mount's systemd unit, or removes that file if the unit's own options
- * suffice. Returns false after a message. */
-bool service_configure(const struct launch *launch);
-
 /* Runs `systemctl VERB` on the unit of the mount at `point`. Returns false if systemctl fails; its messages are shown. */
 bool service_do(const char *verb, const char *point);
 
-/* Starts or restarts the systemd unit of the mount at `point`. If that fails, prints the daemon's last message and
- * returns false. With `undo`, a failure also stops the unit's retries, and removes the drop-in file of `lokt mount` and
- * an empty state directory. */
-bool service_start(const char *point, bool undo);
+/* Starts or restarts the systemd unit of the mount at `point`, and repeats the daemon's warnings about earlier locks. If the
+ * start fails, prints the daemon's last message and returns false. The unit then keeps retrying. */
+bool service_start(const char *point);
+
+/* Gives the unit launch::options in a drop-in file, and starts it as service_start() does. After a failure or a second Ctrl-C,
+ * the unit is stopped and has its earlier options. Returns false after a message. */
+bool service_launch(const struct launch *launch);
+
+/* Gives the unit launch::options, and enables it. Returns false after a message; the unit then has its earlier options. */
+bool service_enable(const struct launch *launch);
 
 #endif

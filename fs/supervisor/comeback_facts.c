@@ -1,0 +1,100 @@
+/* See comeback_facts.h. */
+#include "comeback_facts.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "fs/store/directory.h"
+#include "fs/store/member.h"
+#include "fs/store/state_file.h"
+#include "progress.h"
+
+/* Inspects the directory of `served`, and corrects its cluster. The result points into `served`. */
+static struct former_state former_read(struct served *served, const char *mountpoint)
+{
+	struct former_state former = {.path = served->state,
+		.wall_ms = served_since(served->state, mountpoint) / 1000000};
+	int dir = open(served->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	const bool closed = dir < 0 && errno == EACCES;
+	struct member member;
+	struct stat lock;
+
+	former.empty = !closed && !directory_has_state(served->state);
+	former.foreign = closed ||
+		(fstatat(dir, DIRECTORY_LOCK, &lock, AT_SYMLINK_NOFOLLOW) == 0 &&
+			(lock.st_uid != geteuid() || former.wall_ms == 0));
+	if (dir >= 0 && member_read(dir, &member) == 0) {
+		snprintf(served->cluster, sizeof(served->cluster), "%s", member.name);
+		former.host = member.host;
+		former.joined = member.count;
+	}
+	former.cluster = *served->cluster ? served->cluster : NULL;
+	file_close(&dir);
+	return former;
+}
+
+/* Finds the directory that the notes name, and when they were written. Returns false if there is no note of this machine.
+ * The note of progress is the safer one, since it has several places. But earlier releases do not always write it. */
+static bool noted_find(struct options options, char *likely, struct served *noted, int64_t *wall_ms)
+{
+	struct progress progress;
+	struct stat point;
+
+	if (stat(options.mountpoint, &point) != 0 || directory_is_remote(options.mountpoint))
+		return false;
+	const bool has_note = served_noted(options.mountpoint, noted);
+
+	*wall_ms = point.st_ctim.tv_sec * INT64_C(1000) + point.st_ctim.tv_nsec / 1000000;
+	options.state = likely;
+	if (!progress_last(&options, &progress))
+		return has_note;
+	if (has_note && served_same_place(noted->state, likely) &&
+		served_since(likely, options.mountpoint) / 1000000 > progress.wall_ms)
+		return true;
+	*wall_ms = progress.wall_ms;
+	if (!has_note || strcmp(noted->state, progress.state) != 0)
+		*noted->cluster = '\0';
+	strcpy(noted->state, progress.state);
+	return true;
+}
+
+/* Gives `path` the spelling of `other`, if both lead to one directory. */
+static void spelling_match(char path[PATH_MAX], const char *other)
+{
+	if (served_same_place(path, other))
+		snprintf(path, PATH_MAX, "%s", other);
+}
+
+const struct comeback *comeback_facts(
+	const struct options *options, enum state_choice choice, const struct served *latest)
+{
+	static struct served noted, found;
+	static struct comeback facts;
+	int64_t wall_ms;
+
+	facts = (struct comeback){
+		.choice = choice, .state = options->state, .cluster = options->uplink.cluster};
+	if (latest && latest->match > MARK_UNCERTAIN) {
+		found = *latest;
+		spelling_match(found.state, options->state);
+		facts.latest = former_read(&found, options->mountpoint);
+	}
+	char *likely = facts.latest.path ? found.state : options->state;
+
+	if (!noted_find(*options, likely, &noted, &wall_ms))
+		return &facts;
+	spelling_match(noted.state, options->state);
+	spelling_match(noted.state, likely);
+	/* A user may name another directory because the disk of the noted one hangs. */
+	if (choice == STATE_BY_USER && strcmp(noted.state, options->state) != 0)
+		return &facts;
+	if (mark_judge(noted.state, &noted.mark) > MARK_UNCERTAIN) {
+		facts.noted = former_read(&noted, options->mountpoint);
+		facts.noted.wall_ms = wall_ms;
+	}
+	return &facts;
+}

@@ -1,0 +1,104 @@
+/* Stories of a mount that starts again: which state directory it serves, and whether it warns. */
+#include <stdio.h>
+
+#include "fs/supervisor/comeback.h"
+#include "tests/core/harness/check.h"
+
+#define DEFAULT "/var/lib/lokt"
+#define SEARCH .choice = STATE_BY_SEARCH, .state = DEFAULT
+#define UNIT(dir) .choice = STATE_BY_UNIT, .state = (dir)
+#define USER(dir) .choice = STATE_BY_USER, .state = (dir)
+#define NOTED(dir, ...) .noted = {.path = (dir), .wall_ms = 100, __VA_ARGS__}
+#define OLDER(dir, ...) .latest = {.path = (dir), .wall_ms = 50, __VA_ARGS__}
+#define NEWER(dir, ...) .latest = {.path = (dir), .wall_ms = 200, __VA_ARGS__}
+#define SINGLE .cluster = NULL
+#define HOST(id, batches) .cluster = "prod", .host = (id), .joined = (batches)
+#define GONE .empty = true
+
+static const struct {
+	const char *name;
+	struct comeback facts;
+	const char *serves, *left; /* `left` is "" if there is no warning */
+} stories[] = {
+	{"a first mount", {SEARCH, OLDER("new", GONE)}, "new", ""},
+	{"a restart", {SEARCH, NOTED("a", SINGLE), OLDER("a", SINGLE)}, "a", ""},
+	{"a restart without notes", {SEARCH, OLDER("a", SINGLE)}, "a", ""},
+	{"a copy", {SEARCH, NOTED("a", SINGLE), NEWER("a.bak", SINGLE)}, "a", ""},
+	{"a restored backup, beside the directory that it replaces",
+		{SEARCH, NOTED("a", SINGLE), OLDER("a.old", SINGLE)}, "a", ""},
+	{"a copy of a cluster's host", {SEARCH, NOTED("a", HOST(1, 7)), NEWER("a.bak", HOST(1, 7))},
+		"a", ""},
+	{"a copy that has joined since", {SEARCH, NOTED("a", HOST(1, 7)), NEWER("b", HOST(1, 9))},
+		"b", ""},
+	{"another host of that cluster", {SEARCH, NOTED("a", HOST(1, 7)), NEWER("b", HOST(2, 3))},
+		"b", ""},
+	{"a cluster's host that wrote no note",
+		{SEARCH, NOTED("a", SINGLE), NEWER("b", HOST(1, 7))}, "b", ""},
+	{"the note of a user's trial",
+		{SEARCH, NOTED("trial", .foreign = true), NEWER("a", SINGLE)}, "a", ""},
+	{"the default directory, which wrote no note",
+		{SEARCH, NOTED("a", SINGLE), NEWER(DEFAULT, SINGLE)}, DEFAULT, ""},
+	{"an absent disk, and an earlier directory",
+		{SEARCH, NOTED("disk", GONE), OLDER("a", SINGLE)}, "a", "disk"},
+	{"an absent disk, and a copy", {SEARCH, NOTED("disk", GONE), NEWER("a.bak", SINGLE)},
+		"a.bak", "disk"},
+	{"an absent disk, and nothing else", {SEARCH, NOTED("disk", GONE), OLDER("new", GONE)},
+		"new", "disk"},
+	{"an absent disk, and an earlier cluster",
+		{SEARCH, NOTED("disk", GONE), OLDER("a", HOST(1, 7))}, "a", "disk"},
+	{"a trial that was removed before a cluster's host began",
+		{SEARCH, NOTED("trial", GONE), NEWER("a", HOST(1, 7))}, "a", ""},
+	{"a host's absent disk, and a single host",
+		{SEARCH, NOTED("disk", GONE, HOST(0, 0)), OLDER("a", SINGLE)}, "a", "disk"},
+	{"a host's absent disk, and the same cluster",
+		{SEARCH, NOTED("disk", GONE, HOST(0, 0)), OLDER("a", HOST(1, 7))}, "a", ""},
+	{"a host's absent disk, which the daemon reports",
+		{SEARCH, NOTED("disk", GONE, HOST(0, 0)), OLDER("disk", GONE, HOST(0, 0))}, "disk",
+		""},
+
+	{"state= names another directory", {USER("b"), NOTED("a", HOST(1, 7))}, "b", ""},
+	{"a host comes back alone", {USER("disk"), NOTED("disk", GONE, HOST(0, 0))}, "disk",
+		"disk"},
+	{"a host joins anew", {USER("disk"), .cluster = "prod", NOTED("disk", GONE, HOST(0, 0))},
+		"disk", ""},
+	{"a single host's loss, which has its own warning", {USER("disk"), NOTED("disk", GONE)},
+		"disk", ""},
+
+	{"the unit's first start", {UNIT("u")}, "u", ""},
+	{"the unit restarts", {UNIT("u"), NOTED("u", SINGLE), OLDER("u", SINGLE)}, "u", ""},
+	{"the unit has lost its state=", {UNIT("u"), NOTED("a", SINGLE), OLDER("a", SINGLE)}, "u",
+		"a"},
+	{"the same without notes", {UNIT("u"), OLDER("a", SINGLE)}, "u", "a"},
+	{"the unit has lost its cluster and its disk",
+		{UNIT("u"), NOTED("disk", GONE, HOST(0, 0)), OLDER("u", SINGLE)}, "u", "disk"},
+	{"the unit stays in its cluster",
+		{UNIT("u"), .cluster = "prod", NOTED("a", HOST(1, 7)), OLDER("a", HOST(1, 7))}, "u",
+		""},
+	{"the unit changes its cluster",
+		{UNIT("u"), .cluster = "test", NOTED("a", HOST(1, 7)), OLDER("a", HOST(1, 7))}, "u",
+		"a"},
+	{"the unit beside a copy", {UNIT("u"), NOTED("u", SINGLE), NEWER("u.bak", SINGLE)}, "u",
+		""},
+	{"the unit cannot replace a user's note",
+		{UNIT("u"), NOTED("trial", .foreign = true), NEWER("u", SINGLE)}, "u", ""},
+};
+
+static void each_story_gets_its_verdict(void)
+{
+	for (size_t i = 0; i < sizeof(stories) / sizeof(*stories); i++) {
+		const struct comeback_verdict verdict = comeback_judge(&stories[i].facts);
+
+		fprintf(stderr, "%s\n", stories[i].name);
+		CHECK_STRING(verdict.state, stories[i].serves);
+		CHECK_STRING(verdict.left ? verdict.left->path : "", stories[i].left);
+	}
+}
+
+int main(void)
+{
+	static const struct check_case cases[] = {
+		{"each story gets its verdict", each_story_gets_its_verdict},
+	};
+
+	return CHECK_RUN(cases);
+}

@@ -1,0 +1,23 @@
+/* Puts off Ctrl-C, SIGTERM and SIGHUP while `lokt mount` tries a changed unit, so that it can undo the change. Such a signal
+ * still ends the wait for a program that the command has started. */
+#ifndef TOOLS_CTRL_C_H
+#define TOOLS_CTRL_C_H
+
+#include <stdbool.h>
+
+enum patience {
+	PATIENCE_WHOLE, /* no signal has come */
+	PATIENCE_SHORT, /* after one Ctrl-C */
+	PATIENCE_OVER,  /* after a second Ctrl-C, or another signal */
+};
+
+/* Begins to catch those signals, except any that the caller of lokt ignores. */
+void ctrl_c_defer(void);
+
+/* Returns what the signals since ctrl_c_defer() ask for. */
+enum patience ctrl_c_patience(void);
+
+/* Stops catching them. If a signal has come and the change was `undone`, that signal now ends this process. */
+void ctrl_c_resume(bool undone);
+
+#endif
