@@ -44,11 +44,13 @@ static bool noted_find(struct options options, char *likely, struct served *note
 	struct progress progress;
 	struct stat point;
 
-	if (stat(options.mountpoint, &point) != 0 || directory_is_remote(options.mountpoint))
+	if (directory_is_remote(options.mountpoint))
 		return false;
-	const bool has_note = served_noted(options.mountpoint, noted);
+	const bool has_note =
+		served_noted(options.mountpoint, noted) && stat(options.mountpoint, &point) == 0;
 
-	*wall_ms = point.st_ctim.tv_sec * INT64_C(1000) + point.st_ctim.tv_nsec / 1000000;
+	if (has_note)
+		*wall_ms = point.st_ctim.tv_sec * INT64_C(1000) + point.st_ctim.tv_nsec / 1000000;
 	options.state = likely;
 	if (!progress_last(&options, &progress))
 		return has_note;
@@ -74,7 +76,7 @@ const struct comeback *comeback_facts(
 {
 	static struct served noted, found;
 	static struct comeback facts;
-	int64_t wall_ms;
+	int64_t wall_ms = 0;
 
 	facts = (struct comeback){
 		.choice = choice, .state = options->state, .cluster = options->uplink.cluster};
@@ -92,7 +94,8 @@ const struct comeback *comeback_facts(
 	/* A user may name another directory because the disk of the noted one hangs. */
 	if (choice == STATE_BY_USER && strcmp(noted.state, options->state) != 0)
 		return &facts;
-	if (mark_judge(noted.state, &noted.mark) > MARK_UNCERTAIN) {
+	/* In a shared home, the note may be another machine's. */
+	if (strcmp(noted.state, likely) == 0 || mark_judge(noted.state, &noted.mark) >= MARK_OURS) {
 		facts.noted = former_read(&noted, options->mountpoint);
 		facts.noted.wall_ms = wall_ms;
 	}

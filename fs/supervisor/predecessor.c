@@ -178,7 +178,7 @@ void predecessor_left_warn(const struct options *options, struct comeback_verdic
 		unit ? word_quote(words[2], unit) : words[0]);
 	message(LOG_WARNING,
 		"%s" WAS_SERVED "from %s%s, %s; "
-		"the mount now uses %s, WITHOUT those locks; "
+		"the mount now uses %s, and may grant those locks again; "
 		"to go back, run %s,%s and run as that directory's owner: lokt mount %s -o state=%s%s",
 		words[0], words[1], verdict.left->cluster ? " as a host of a cluster" : "", why,
 		word_quote(words[3], verdict.state), stop,

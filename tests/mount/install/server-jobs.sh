@@ -31,12 +31,13 @@ awaited() {
 	wait_until 10 eval "types '$1' || ! sleep 0.2" || fail "waited in vain for $1: $(<said)"
 }
 
-check "a mount for root alone" types 'mkdir -p /mnt/lokt && loktfs /mnt/lokt && lokt mount'
+check "a mount for root alone" types 'mkdir -p /mnt/lokt && loktfs -o lease_ttl=7m /mnt/lokt && lokt lock kept && lokt mount'
 told "serves you"
 check "the preview" taught 'system /etc'
 told "converted 0 lines"
-types 'lokt unmount && lokt mount -o allow_other --boot' || fail "no mount for all users: $(<said)"
+types "$("$MANUAL" block lokt-jobs.7 d=DIR | sed s,DIR,/mnt/lokt,)" || fail "no mount for all users: $(<said)"
 told "serves all users"
+check "the lease and the options are kept" types 'lokt unlock kept && lokt lock kept --json | grep 420000 && lokt unlock kept'
 
 refute "a package's file is converted" taught dpkg /etc/debian_version
 told base-files
@@ -58,6 +59,10 @@ check "the end of cron" inside systemctl stop test-cron
 same "who ran the good job" ada "$(uniq "$G/home/ada/ran")"
 types "lokt why $bad"
 told "sudo -u bob lokt why $bad"
+
+# A user without a login shell, such as www-data, reruns the job.
+rerun=$("$MANUAL" code lokt-jobs.7 | sed -n 's/^sudo -u USER //p')
+check "a rerun" inside runuser -u ada -- env SHELL=/usr/sbin/nologin sh -c "${rerun:?} $(grep -o "/[^ ]*lokt guard $good.*" "$G/etc/cron.d/shop")"
 
 check "--undo" taught '--system --undo'
 check "each byte is back" cmp shop "$G/etc/cron.d/shop"

@@ -183,24 +183,34 @@ static void empty_state_remove(const char *point)
 	rmdir(path);
 }
 
-/* Reads the last `lines` of the unit's journal from the time `since` on. */
-static void unit_journal_read(
-	const char *unit, struct timespec since, const char *lines, char said[JOURNAL_TEXT])
+/* Prints from the unit's journal why it has not `started`, or else the daemon's warnings about earlier locks. */
+static void journal_repeat(const char *unit, struct timespec since, bool started, bool retries)
 {
-	char from[48], match[UNIT_ROOM + 16];
+	char from[48], match[UNIT_ROOM + 16], said[JOURNAL_TEXT] = "", *rest = said;
+	const char *cause = "see the system log";
 
 	snprintf(from, sizeof(from), "--since=@%lld.%06ld", (long long)since.tv_sec,
 		(long)since.tv_nsec / 1000);
 	snprintf(match, sizeof(match), "_SYSTEMD_UNIT=%s", unit);
 	program_call(ARGV("journalctl", "--sync"), NULL, 0, true);
-	program_call(ARGV("journalctl", "-q", "-ocat", "-n", lines, from, match), said,
-		JOURNAL_TEXT, true);
+	program_call(
+		ARGV("journalctl", "-q", "-ocat", "-n20", from, match), said, sizeof(said), true);
+	for (const char *line; (line = strsep(&rest, "\n"));) {
+		const bool is_warning = strstr(line, WAS_SERVED) && !strstr(line, "cannot mount");
+
+		if (is_warning && started)
+			fprintf(stderr, "%s\n", line);
+		else if (!is_warning && *line)
+			cause = line;
+	}
+	if (!started)
+		say("%s does not start%s: %s", unit, retries ? ", and keeps retrying" : "", cause);
 }
 
-/* Restarts the unit. Prints the daemon's warnings about earlier locks, or else why it has failed. */
+/* Restarts the unit. After a failure it stops the unit, unless `retries` is true. */
 static bool unit_restart(const char *point, bool retries)
 {
-	char unit[UNIT_ROOM], said[JOURNAL_TEXT] = "", *rest = said;
+	char unit[UNIT_ROOM];
 	struct timespec since;
 
 	unit_name(unit, SETUP_UNIT, point);
@@ -211,15 +221,8 @@ static bool unit_restart(const char *point, bool retries)
 		systemctl_await("stop", unit, false);
 		empty_state_remove(point);
 	}
-	if (ctrl_c_patience() == PATIENCE_OVER)
-		return started;
-	unit_journal_read(unit, since, started ? "20" : "1", said);
-	if (!started)
-		say("%s does not start%s: %s", unit, retries ? ", and keeps retrying" : "",
-			*said ? said : "see the system log");
-	for (const char *line; started && (line = strsep(&rest, "\n"));)
-		if (strstr(line, WAS_SERVED))
-			fprintf(stderr, "%s\n", line);
+	if (ctrl_c_patience() != PATIENCE_OVER)
+		journal_repeat(unit, since, started, retries);
 	return started;
 }
 
