@@ -39,7 +39,8 @@ static inline const char *loss_advice(enum loss loss)
 		return "check that it is the newest copy, and mount a backup with -o restored";
 	if (loss == LOSS_REPLACED)
 		return "check that state= names the directory of this mount";
-	return "check that its disk is mounted, and that it outlasts reboots and containers";
+	return "check that its disk is mounted, and that it outlasts reboots and containers; "
+	       "to go back to an absent disk, run lokt unmount, mount the disk, and run lokt mount";
 }
 
 /* Parses "WORD:TOKEN", the target of the link LOSS_NOTE. Returns how the audit log was lost, and sets `*token` to the

@@ -36,4 +36,7 @@
  * journal by these words. */
 #define WAS_SERVED " was served "
 
+/* Is part of such a warning if the mount has another state directory than before. */
+#define NOW_USES "; the mount now uses "
+
 #endif

@@ -8,26 +8,22 @@ static bool both_are(const char *one, const char *other)
 	return one && other && strcmp(one, other) == 0;
 }
 
-/* Returns true if the latest directory cannot have served since the notes were written. */
-static bool notes_are_current(const struct comeback *facts)
+/* Returns true if the latest directory cannot have served after the noted one, although its lock file is newer. */
+static bool latest_is_copy(const struct comeback *facts)
 {
 	const struct former_state *noted = &facts->noted, *latest = &facts->latest;
-	const bool is_default =
-		facts->choice == STATE_BY_SEARCH && both_are(latest->path, facts->state);
 
-	if (!latest->path || both_are(latest->path, noted->path))
-		return true;
-	if (noted->empty && latest->wall_ms <= noted->wall_ms)
-		return true;
+	if (!noted->path || noted->empty || noted->foreign)
+		return false;
 	/* Up to 0.9.0, a cluster's host may have written no note. But a copy has the original's id, and no later join. */
 	if (latest->cluster)
 		return both_are(latest->cluster, noted->cluster) && latest->host == noted->host &&
 			latest->joined <= noted->joined;
-	/* A single host always writes a note that its own user finds, unless it serves the default directory. */
-	return !noted->foreign && !is_default;
+	/* A single host has always replaced its own user's note, unless it served the default directory. */
+	return !both_are(latest->path, facts->state);
 }
 
-/* Returns true if serving `state` leaves the service of `last` without the user's word. */
+/* Returns true if serving `state` leaves the service of `last`, although the user has not asked for that. */
 static bool is_left(
 	const struct comeback *facts, const struct former_state *last, const char *state)
 {
@@ -41,14 +37,15 @@ static bool is_left(
 	return facts->choice != STATE_BY_USER && !both_are(cluster, last->cluster);
 }
 
+/* A note may be outdated, so it decides the directory only against a sure copy. In doubt there is a warning. That happens
+ * once, since the start replaces the note. */
 struct comeback_verdict comeback_judge(const struct comeback *facts)
 {
-	const struct former_state *last =
-		facts->noted.path && notes_are_current(facts) ? &facts->noted : &facts->latest;
+	const struct former_state *last = facts->noted.path ? &facts->noted : &facts->latest;
 	struct comeback_verdict verdict = {.state = facts->state};
 
 	if (facts->choice == STATE_BY_SEARCH)
-		verdict.state = last->empty ? facts->latest.path : last->path;
+		verdict.state = latest_is_copy(facts) ? facts->noted.path : facts->latest.path;
 	if (last->path && is_left(facts, last, verdict.state))
 		verdict.left = last;
 	return verdict;

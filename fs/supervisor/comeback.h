@@ -19,7 +19,6 @@ struct former_state {
 	const char *cluster; /* the cluster's name, or NULL for a single host */
 	uint64_t host;       /* the host's id in that cluster */
 	uint64_t joined; /* the number of the cluster's batches before this directory's last join */
-	int64_t wall_ms; /* see struct comeback */
 	bool empty;      /* it is missing, or has no log */
 	bool foreign;    /* it is another user's, or has served another mount point since */
 };
@@ -28,11 +27,10 @@ struct comeback {
 	enum state_choice choice;
 	const char *state;   /* the value of state=; for a search, the default directory */
 	const char *cluster; /* the value of cluster=, or NULL */
-	/* The directory that the mount point's notes name, and when they were written. A daemon that cannot write them leaves
-	 * them outdated. */
+	/* The directory that the mount point's notes name. An earlier release may have left them outdated. */
 	struct former_state noted;
-	/* The directory with the newest lock file for this mount point, and that file's time. It may be a mere copy. If a
-	 * search finds none, this is the new directory that it would make. */
+	/* The directory with the newest lock file for this mount point, which may be a mere copy. If a search finds none, this
+	 * is the new directory that it would make. */
 	struct former_state latest;
 };
 

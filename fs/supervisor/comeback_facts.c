@@ -16,8 +16,7 @@
 /* Inspects the directory of `served`, and corrects its cluster. The result points into `served`. */
 static struct former_state former_read(struct served *served, const char *mountpoint)
 {
-	struct former_state former = {.path = served->state,
-		.wall_ms = served_since(served->state, mountpoint) / 1000000};
+	struct former_state former = {.path = served->state};
 	int dir = open(served->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	const bool closed = dir < 0 && errno == EACCES;
 	struct member member;
@@ -26,7 +25,7 @@ static struct former_state former_read(struct served *served, const char *mountp
 	former.empty = !closed && !directory_has_state(served->state);
 	former.foreign = closed ||
 		(fstatat(dir, DIRECTORY_LOCK, &lock, AT_SYMLINK_NOFOLLOW) == 0 &&
-			(lock.st_uid != geteuid() || former.wall_ms == 0));
+			(lock.st_uid != geteuid() || !served_since(served->state, mountpoint)));
 	if (dir >= 0 && member_read(dir, &member) == 0) {
 		snprintf(served->cluster, sizeof(served->cluster), "%s", member.name);
 		former.host = member.host;
@@ -37,30 +36,24 @@ static struct former_state former_read(struct served *served, const char *mountp
 	return former;
 }
 
-/* Finds the directory that the notes name, and when they were written. Returns false if there is no note of this machine.
- * The note of progress is the safer one, since it has several places. But earlier releases do not always write it. */
-static bool noted_find(struct options options, char *likely, struct served *noted, int64_t *wall_ms)
+/* Finds the directory that the notes name. Returns false if there is no note of this machine. The note of progress is the
+ * safer one, since it has several places. But earlier releases do not always write it. */
+static bool noted_find(struct options options, char *likely, struct served *noted)
 {
 	struct progress progress;
-	struct stat point;
 
 	if (directory_is_remote(options.mountpoint))
 		return false;
-	const bool has_note =
-		served_noted(options.mountpoint, noted) && stat(options.mountpoint, &point) == 0;
+	const bool has_note = served_noted(options.mountpoint, noted);
 
-	if (has_note)
-		*wall_ms = point.st_ctim.tv_sec * INT64_C(1000) + point.st_ctim.tv_nsec / 1000000;
 	options.state = likely;
 	if (!progress_last(&options, &progress))
 		return has_note;
 	if (has_note && served_same_place(noted->state, likely) &&
 		served_since(likely, options.mountpoint) / 1000000 > progress.wall_ms)
 		return true;
-	*wall_ms = progress.wall_ms;
-	if (!has_note || strcmp(noted->state, progress.state) != 0)
-		*noted->cluster = '\0';
 	strcpy(noted->state, progress.state);
+	snprintf(noted->cluster, sizeof(noted->cluster), "%s", progress_cluster(&progress));
 	return true;
 }
 
@@ -76,7 +69,6 @@ const struct comeback *comeback_facts(
 {
 	static struct served noted, found;
 	static struct comeback facts;
-	int64_t wall_ms = 0;
 
 	facts = (struct comeback){
 		.choice = choice, .state = options->state, .cluster = options->uplink.cluster};
@@ -87,7 +79,7 @@ const struct comeback *comeback_facts(
 	}
 	char *likely = facts.latest.path ? found.state : options->state;
 
-	if (!noted_find(*options, likely, &noted, &wall_ms))
+	if (!noted_find(*options, likely, &noted))
 		return &facts;
 	spelling_match(noted.state, options->state);
 	spelling_match(noted.state, likely);
@@ -95,9 +87,7 @@ const struct comeback *comeback_facts(
 	if (choice == STATE_BY_USER && strcmp(noted.state, options->state) != 0)
 		return &facts;
 	/* In a shared home, the note may be another machine's. */
-	if (strcmp(noted.state, likely) == 0 || mark_judge(noted.state, &noted.mark) >= MARK_OURS) {
+	if (strcmp(noted.state, likely) == 0 || mark_judge(noted.state, &noted.mark) >= MARK_OURS)
 		facts.noted = former_read(&noted, options->mountpoint);
-		facts.noted.wall_ms = wall_ms;
-	}
 	return &facts;
 }

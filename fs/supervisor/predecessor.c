@@ -20,6 +20,7 @@
 #include "served.h"
 
 #define WHY 256
+#define STEPS (3 * WORD_QUOTED + 256)
 
 /* Says how to mount with that directory again, after `finding`. */
 static void advise(const struct options *options, const struct served *served, bool refused,
@@ -158,33 +159,52 @@ static const char *own_instance(const struct options *options)
 	return made ? served_unit(made, options->mountpoint) : NULL;
 }
 
+/* Writes the steps that bring back the service `left`. */
+static void way_back_write(
+	const struct options *options, const struct former_state *left, char steps[STEPS])
+{
+	static char words[3][WORD_QUOTED];
+	const char *unit = own_instance(options),
+		   *point = word_quote(words[0], options->mountpoint);
+
+	snprintf(steps, STEPS,
+		"to go back, run %s%s,%s and run as that directory's owner: lokt mount %s -o state=%s%s",
+		unit ? "systemctl stop loktfs@" : "lokt unmount ",
+		unit ? word_quote(words[1], unit) : point,
+		left->empty ? " mount the missing disk," : "", point,
+		word_quote(words[2], left->path),
+		unit ? "; if you have edited the unit, add that state= and any cluster's options to its OPTIONS instead"
+		     : "");
+}
+
 void predecessor_left_warn(const struct options *options, struct comeback_verdict verdict)
 {
-	static char words[4][WORD_QUOTED], stop[WORD_QUOTED + 32];
-	const char *unit = own_instance(options);
-	char why[WHY] = "which is missing or empty";
+	static char words[3][WORD_QUOTED], steps[STEPS];
+	const struct former_state *left = verdict.left;
+	char why[WHY] = "but that directory is missing or empty";
 	struct served served = {.unit = NULL};
 
-	if (!verdict.left)
+	if (!left)
 		return;
-	snprintf(served.state, sizeof(served.state), "%s", verdict.left->path);
-	if (!verdict.left->empty && verdict.left->cluster)
+	snprintf(served.state, sizeof(served.state), "%s", left->path);
+	if (!left->empty && left->cluster)
 		strcpy(why, "which this mount does not join");
-	else if (!verdict.left->empty)
+	else if (!left->empty)
 		objects(options, &served, why);
 	word_quote(words[0], options->mountpoint);
-	word_quote(words[1], served.state);
-	snprintf(stop, sizeof(stop), "%s%s", unit ? "systemctl stop loktfs@" : "lokt unmount ",
-		unit ? word_quote(words[2], unit) : words[0]);
-	message(LOG_WARNING,
-		"%s" WAS_SERVED "from %s%s, %s; "
-		"the mount now uses %s, and may grant those locks again; "
-		"to go back, run %s,%s and run as that directory's owner: lokt mount %s -o state=%s%s",
-		words[0], words[1], verdict.left->cluster ? " as a host of a cluster" : "", why,
-		word_quote(words[3], verdict.state), stop,
-		verdict.left->empty ? " mount the missing disk," : "", words[0], words[1],
-		unit ? "; if you have edited the unit, add that option to its OPTIONS instead"
-		     : "");
+	word_quote(words[1], left->path);
+	way_back_write(options, left, steps);
+	if (strcmp(left->path, verdict.state) == 0)
+		message(LOG_WARNING,
+			"%s" WAS_SERVED
+			"from %s as a host of a cluster, %s; this host now serves ALONE; %s",
+			words[0], words[1], why, steps);
+	else
+		message(LOG_WARNING,
+			"%s" WAS_SERVED "from %s%s, %s" NOW_USES
+			"%s, and may lack the earlier locks and tokens; %s",
+			words[0], words[1], left->cluster ? " as a host of a cluster" : "", why,
+			word_quote(words[2], verdict.state), steps);
 }
 
 /* Warns if a mount with state= leaves its earlier service unasked. */

@@ -1,5 +1,6 @@
 /* Reads and writes the note of how far the log has come, see progress.h. The note's text is "SEQ HASH END TOKENS TIME
- * STATE". If the note is a file, a NUL and the mount point follow. */
+ * STATE". A cluster's host has the SEQ 0, and the cluster's name for HASH. If the note is a file, a NUL and the mount point
+ * follow. */
 #include "progress.h"
 
 #include <dirent.h>
@@ -24,6 +25,7 @@
 
 #define ATTRIBUTE "user.lokt.progress"
 #define PREFIX "progress." /* begins the name of a file; a hash of the mount point follows */
+#define NO_HASH "-"
 #define TRIES 1000
 #define TEXT (2 * PATH_MAX + 256)
 
@@ -75,8 +77,7 @@ static void files_sweep(DIR *base)
 	}
 }
 
-/* Opens the default directory, and writes the name of the mount point's file. Returns NULL if there is none, or if it is
- * the state directory: a note there would be lost with the log. */
+/* Opens the default directory, and writes the name of the mount point's file. Returns NULL if there is none. */
 static DIR *base_open(const struct options *options, bool make, char name[SERVED_NAME])
 {
 	char *path = directory_default(), point[PATH_MAX];
@@ -85,7 +86,7 @@ static DIR *base_open(const struct options *options, bool make, char name[SERVED
 	served_path(options->mountpoint, point);
 	/* Machines that share a home differ in their state directories. */
 	served_name(name, PREFIX, path && directory_is_remote(path) ? options->state : point);
-	if (path && !served_same_place(path, options->state) && (!make || directory_make(path)))
+	if (path && (!make || directory_make(path)))
 		base = opendir(path);
 	free(path);
 	return base;
@@ -101,7 +102,8 @@ static void file_put(const struct options *options, const char *text)
 	if (!base)
 		return;
 	unlinkat(dirfd(base), name, 0);
-	if (text) {
+	/* A note in the state directory would be lost with the log. */
+	if (text && !directory_there(dirfd(base), options->state)) {
 		files_sweep(base);
 		fd = file_open(dirfd(base), name, O_WRONLY | O_CREAT | O_EXCL);
 	}
@@ -203,6 +205,9 @@ void progress_write(const struct options *options, int below, const struct seen 
 	if (!options->uplink.cluster && !seen_copy(seen, &copy))
 		return;
 	line = seen_head(&copy);
+	if (line.seq == 0)
+		snprintf(line.h, sizeof(line.h), "%s",
+			options->uplink.cluster ? options->uplink.cluster : NO_HASH);
 	fgetxattr(below, ATTRIBUTE, text, sizeof(text) - 1);
 	parent_get(options->mountpoint, text);
 	/* A request by path would go to our own mount, and hang if its server has just ended. */
@@ -212,8 +217,8 @@ void progress_write(const struct options *options, int below, const struct seen 
 		!served_same_place(last.state, options->state))
 		last.tokens = 0;
 	snprintf(text, sizeof(text), "%" PRIu64 " %.64s %" PRIu64 " %" PRIu64 " %" PRId64 " %s",
-		line.seq, line.seq ? line.h : "-", seen_end(&copy), tokens_read(options, &last),
-		clock_now().wall_ms, options->state);
+		line.seq, line.h, seen_end(&copy), tokens_read(options, &last), clock_now().wall_ms,
+		options->state);
 	const int err = fsetxattr(below, ATTRIBUTE, text, strlen(text), 0) == 0 ? 0 : errno;
 
 	if (err)
@@ -227,7 +232,7 @@ bool progress_last(const struct options *options, struct progress *progress)
 	char text[TEXT] = "";
 
 	getxattr(options->mountpoint, ATTRIBUTE, text, sizeof(text) - 1);
-	/* A directory that was made again has no past. It has no attribute, and is not immutable. */
+	/* Ignore the parent's note if the mount point was recreated. It then has no attribute, and is not immutable. */
 	if (*text || (access(options->mountpoint, W_OK) != 0 && errno == EPERM))
 		parent_get(options->mountpoint, text);
 	return notes_read(options, text, directory_is_remote(options->mountpoint), progress);
@@ -241,4 +246,10 @@ bool progress_read(const struct options *options, struct progress *progress)
 		return false;
 	*progress = last;
 	return true;
+}
+
+const char *progress_cluster(const struct progress *progress)
+{
+	return progress->line.seq == 0 && strcmp(progress->line.h, NO_HASH) != 0 ? progress->line.h
+										 : "";
 }

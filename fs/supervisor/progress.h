@@ -34,4 +34,7 @@ bool progress_read(const struct options *options, struct progress *progress);
 /* As progress_read(), but the record may be of any state directory. */
 bool progress_last(const struct options *options, struct progress *progress);
 
+/* Returns the name of the cluster whose host has written the record, or "" for a single host. */
+const char *progress_cluster(const struct progress *progress);
+
 #endif

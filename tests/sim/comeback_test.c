@@ -8,9 +8,8 @@
 #define SEARCH .choice = STATE_BY_SEARCH, .state = DEFAULT
 #define UNIT(dir) .choice = STATE_BY_UNIT, .state = (dir)
 #define USER(dir) .choice = STATE_BY_USER, .state = (dir)
-#define NOTED(dir, ...) .noted = {.path = (dir), .wall_ms = 100, __VA_ARGS__}
-#define OLDER(dir, ...) .latest = {.path = (dir), .wall_ms = 50, __VA_ARGS__}
-#define NEWER(dir, ...) .latest = {.path = (dir), .wall_ms = 200, __VA_ARGS__}
+#define NOTED(dir, ...) .noted = {.path = (dir), __VA_ARGS__}
+#define LATEST(dir, ...) .latest = {.path = (dir), __VA_ARGS__}
 #define SINGLE .cluster = NULL
 #define HOST(id, batches) .cluster = "prod", .host = (id), .joined = (batches)
 #define GONE .empty = true
@@ -20,40 +19,40 @@ static const struct {
 	struct comeback facts;
 	const char *serves, *left; /* `left` is "" if there is no warning */
 } stories[] = {
-	{"a first mount", {SEARCH, OLDER("new", GONE)}, "new", ""},
-	{"a restart", {SEARCH, NOTED("a", SINGLE), OLDER("a", SINGLE)}, "a", ""},
-	{"a restart without notes", {SEARCH, OLDER("a", SINGLE)}, "a", ""},
-	{"a copy", {SEARCH, NOTED("a", SINGLE), NEWER("a.bak", SINGLE)}, "a", ""},
+	{"a first mount", {SEARCH, LATEST("new", GONE)}, "new", ""},
+	{"a restart", {SEARCH, NOTED("a", SINGLE), LATEST("a", SINGLE)}, "a", ""},
+	{"a restart without notes", {SEARCH, LATEST("a", SINGLE)}, "a", ""},
+	{"a copy", {SEARCH, NOTED("a", SINGLE), LATEST("a.bak", SINGLE)}, "a", ""},
 	{"a restored backup, beside the directory that it replaces",
-		{SEARCH, NOTED("a", SINGLE), OLDER("a.old", SINGLE)}, "a", ""},
-	{"a copy of a cluster's host", {SEARCH, NOTED("a", HOST(1, 7)), NEWER("a.bak", HOST(1, 7))},
-		"a", ""},
-	{"a copy that has joined since", {SEARCH, NOTED("a", HOST(1, 7)), NEWER("b", HOST(1, 9))},
+		{SEARCH, NOTED("a", SINGLE), LATEST("a.old", SINGLE)}, "a", ""},
+	{"a copy of a cluster's host",
+		{SEARCH, NOTED("a", HOST(1, 7)), LATEST("a.bak", HOST(1, 7))}, "a", ""},
+	{"a copy that has joined since", {SEARCH, NOTED("a", HOST(1, 7)), LATEST("b", HOST(1, 9))},
 		"b", ""},
-	{"another host of that cluster", {SEARCH, NOTED("a", HOST(1, 7)), NEWER("b", HOST(2, 3))},
+	{"another host of that cluster", {SEARCH, NOTED("a", HOST(1, 7)), LATEST("b", HOST(2, 3))},
 		"b", ""},
 	{"a cluster's host that wrote no note",
-		{SEARCH, NOTED("a", SINGLE), NEWER("b", HOST(1, 7))}, "b", ""},
-	{"the note of a user's trial",
-		{SEARCH, NOTED("trial", .foreign = true), NEWER("a", SINGLE)}, "a", ""},
+		{SEARCH, NOTED("a", SINGLE), LATEST("b", HOST(1, 7))}, "b", "a"},
+	{"the note of another user's mount",
+		{SEARCH, NOTED("trial", .foreign = true), LATEST("a", SINGLE)}, "a", "trial"},
 	{"the default directory, which wrote no note",
-		{SEARCH, NOTED("a", SINGLE), NEWER(DEFAULT, SINGLE)}, DEFAULT, ""},
+		{SEARCH, NOTED("a", SINGLE), LATEST(DEFAULT, SINGLE)}, DEFAULT, "a"},
 	{"an absent disk, and an earlier directory",
-		{SEARCH, NOTED("disk", GONE), OLDER("a", SINGLE)}, "a", "disk"},
-	{"an absent disk, and a copy", {SEARCH, NOTED("disk", GONE), NEWER("a.bak", SINGLE)},
+		{SEARCH, NOTED("disk", GONE), LATEST("a", SINGLE)}, "a", "disk"},
+	{"an absent disk, and a copy", {SEARCH, NOTED("disk", GONE), LATEST("a.bak", SINGLE)},
 		"a.bak", "disk"},
-	{"an absent disk, and nothing else", {SEARCH, NOTED("disk", GONE), OLDER("new", GONE)},
+	{"an absent disk, and nothing else", {SEARCH, NOTED("disk", GONE), LATEST("new", GONE)},
 		"new", "disk"},
 	{"an absent disk, and an earlier cluster",
-		{SEARCH, NOTED("disk", GONE), OLDER("a", HOST(1, 7))}, "a", "disk"},
+		{SEARCH, NOTED("disk", GONE), LATEST("a", HOST(1, 7))}, "a", "disk"},
 	{"a trial that was removed before a cluster's host began",
-		{SEARCH, NOTED("trial", GONE), NEWER("a", HOST(1, 7))}, "a", ""},
+		{SEARCH, NOTED("trial", GONE), LATEST("a", HOST(1, 7))}, "a", "trial"},
 	{"a host's absent disk, and a single host",
-		{SEARCH, NOTED("disk", GONE, HOST(0, 0)), OLDER("a", SINGLE)}, "a", "disk"},
+		{SEARCH, NOTED("disk", GONE, HOST(0, 0)), LATEST("a", SINGLE)}, "a", "disk"},
 	{"a host's absent disk, and the same cluster",
-		{SEARCH, NOTED("disk", GONE, HOST(0, 0)), OLDER("a", HOST(1, 7))}, "a", ""},
+		{SEARCH, NOTED("disk", GONE, HOST(0, 0)), LATEST("a", HOST(1, 7))}, "a", ""},
 	{"a host's absent disk, which the daemon reports",
-		{SEARCH, NOTED("disk", GONE, HOST(0, 0)), OLDER("disk", GONE, HOST(0, 0))}, "disk",
+		{SEARCH, NOTED("disk", GONE, HOST(0, 0)), LATEST("disk", GONE, HOST(0, 0))}, "disk",
 		""},
 
 	{"state= names another directory", {USER("b"), NOTED("a", HOST(1, 7))}, "b", ""},
@@ -65,22 +64,22 @@ static const struct {
 		"disk", ""},
 
 	{"the unit's first start", {UNIT("u")}, "u", ""},
-	{"the unit restarts", {UNIT("u"), NOTED("u", SINGLE), OLDER("u", SINGLE)}, "u", ""},
-	{"the unit has lost its state=", {UNIT("u"), NOTED("a", SINGLE), OLDER("a", SINGLE)}, "u",
+	{"the unit restarts", {UNIT("u"), NOTED("u", SINGLE), LATEST("u", SINGLE)}, "u", ""},
+	{"the unit has lost its state=", {UNIT("u"), NOTED("a", SINGLE), LATEST("a", SINGLE)}, "u",
 		"a"},
-	{"the same without notes", {UNIT("u"), OLDER("a", SINGLE)}, "u", "a"},
+	{"the same without notes", {UNIT("u"), LATEST("a", SINGLE)}, "u", "a"},
 	{"the unit has lost its cluster and its disk",
-		{UNIT("u"), NOTED("disk", GONE, HOST(0, 0)), OLDER("u", SINGLE)}, "u", "disk"},
+		{UNIT("u"), NOTED("disk", GONE, HOST(0, 0)), LATEST("u", SINGLE)}, "u", "disk"},
 	{"the unit stays in its cluster",
-		{UNIT("u"), .cluster = "prod", NOTED("a", HOST(1, 7)), OLDER("a", HOST(1, 7))}, "u",
-		""},
+		{UNIT("u"), .cluster = "prod", NOTED("a", HOST(1, 7)), LATEST("a", HOST(1, 7))},
+		"u", ""},
 	{"the unit changes its cluster",
-		{UNIT("u"), .cluster = "test", NOTED("a", HOST(1, 7)), OLDER("a", HOST(1, 7))}, "u",
-		"a"},
-	{"the unit beside a copy", {UNIT("u"), NOTED("u", SINGLE), NEWER("u.bak", SINGLE)}, "u",
+		{UNIT("u"), .cluster = "test", NOTED("a", HOST(1, 7)), LATEST("a", HOST(1, 7))},
+		"u", "a"},
+	{"the unit beside a copy", {UNIT("u"), NOTED("u", SINGLE), LATEST("u.bak", SINGLE)}, "u",
 		""},
-	{"the unit cannot replace a user's note",
-		{UNIT("u"), NOTED("trial", .foreign = true), NEWER("u", SINGLE)}, "u", ""},
+	{"the unit follows a user's trial",
+		{UNIT("u"), NOTED("trial", .foreign = true), LATEST("u", SINGLE)}, "u", "trial"},
 };
 
 static void each_story_gets_its_verdict(void)

@@ -57,7 +57,7 @@ mount -t tmpfs disk disk
 leased -o "state=$T/disk/s,lease_ttl=7m"
 mount --move disk away
 code 0 mount $point
-told "$point was served from $T/disk/s, which is missing or empty"
+told "$point was served from $T/disk/s, but that directory is missing or empty"
 back=$(sed -n 's/.*to go back, run lokt \([^,]*\), mount the missing disk, .*: lokt \(mount .*\)/code 0 \1; mount --move away disk; code 0 \2/p' said)
 eval "${back:?}"
 code 0 exists --mount $point deploy

@@ -2,18 +2,24 @@
 #include "ctrl_c.h"
 
 #include <signal.h>
-#include <stddef.h>
+#include <string.h>
+#include <unistd.h>
 
-static const int numbers[] = {SIGINT, SIGTERM, SIGHUP};
+#include "base/output.h"
+#include "base/system.h"
+
+/* SIGPIPE follows if Ctrl-C has ended the reader of the messages. SIGALRM limits a wait. */
+static const int numbers[] = {SIGINT, SIGQUIT, SIGTERM, SIGHUP, SIGPIPE, SIGALRM};
 #define NUMBERS (sizeof(numbers) / sizeof(*numbers))
 
 static struct sigaction before[NUMBERS];
-static volatile sig_atomic_t patience, last_signal;
+static volatile sig_atomic_t patience, first_signal;
 
 static void signal_note(int number)
 {
-	patience = number == SIGINT && !last_signal ? PATIENCE_SHORT : PATIENCE_OVER;
-	last_signal = number;
+	patience = number == SIGINT && !first_signal ? PATIENCE_SHORT : PATIENCE_OVER;
+	if (!first_signal)
+		first_signal = number;
 }
 
 void ctrl_c_defer(void)
@@ -21,7 +27,7 @@ void ctrl_c_defer(void)
 	const struct sigaction action = {.sa_handler = signal_note}; /* without SA_RESTART */
 
 	patience = PATIENCE_WHOLE;
-	last_signal = 0;
+	first_signal = 0;
 	for (size_t i = 0; i < NUMBERS; i++)
 		if (sigaction(numbers[i], NULL, &before[i]) == 0 && before[i].sa_handler != SIG_IGN)
 			sigaction(numbers[i], &action, NULL);
@@ -32,10 +38,38 @@ enum patience ctrl_c_patience(void)
 	return (enum patience)patience;
 }
 
+static bool systemctl_call(bool user, const char *verb, const char *unit, bool quiet)
+{
+	const bool hurries = patience == PATIENCE_OVER;
+	const char *const argv[] = {"systemctl", user ? "--user" : "--system",
+		hurries ? "--no-block" : "-q", verb, unit, NULL};
+
+	alarm(hurries ? 1 : 0);
+	const int code = program_call(argv, NULL, 0, quiet);
+
+	alarm(0);
+	return code == 0;
+}
+
+bool ctrl_c_systemctl(bool user, const char *verb, const char *unit, bool quiet)
+{
+	const bool was_whole = patience == PATIENCE_WHOLE;
+
+	if (systemctl_call(user, verb, unit, quiet))
+		return true;
+	if (!was_whole || patience != PATIENCE_SHORT)
+		return false;
+	if (strcmp(verb, "restart") == 0) {
+		say("waiting for the unit's start; press Ctrl-C again to cancel it, and to keep the earlier options");
+		verb = "start"; /* joins the job that is under way */
+	}
+	return patience == PATIENCE_SHORT && systemctl_call(user, verb, unit, quiet);
+}
+
 void ctrl_c_resume(bool undone)
 {
 	for (size_t i = 0; i < NUMBERS; i++)
 		sigaction(numbers[i], &before[i], NULL);
-	if (undone && last_signal)
-		raise(last_signal);
+	if (undone && first_signal)
+		raise(first_signal);
 }

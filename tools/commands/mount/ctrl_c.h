@@ -1,4 +1,4 @@
-/* Puts off Ctrl-C, SIGTERM and SIGHUP while `lokt mount` tries a changed unit, so that it can undo the change. Such a signal
+/* Puts off Ctrl-C and other fatal signals while `lokt mount` tries a changed unit, so that it can undo the change. Such a signal
  * still ends the wait for a program that the command has started. */
 #ifndef TOOLS_CTRL_C_H
 #define TOOLS_CTRL_C_H
@@ -16,6 +16,11 @@ void ctrl_c_defer(void);
 
 /* Returns what the signals since ctrl_c_defer() ask for. */
 enum patience ctrl_c_patience(void);
+
+/* Runs systemctl with `verb`, and `unit` unless that is NULL. `user` selects the user's systemd. Returns true if it succeeds.
+ * Ctrl-C ends only systemctl, while systemd continues. So after the first Ctrl-C this waits for the outcome again. Once the
+ * patience is over, it waits for a second at most. */
+bool ctrl_c_systemctl(bool user, const char *verb, const char *unit, bool quiet);
 
 /* Stops catching them. If a signal has come and the change was `undone`, that signal now ends this process. */
 void ctrl_c_resume(bool undone);

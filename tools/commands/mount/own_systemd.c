@@ -13,6 +13,7 @@
 #include "client/mounts.h"
 #include "client/own_point.h"
 #include "client/setup.h"
+#include "ctrl_c.h"
 
 #define START_MS 30000 /* for the user's systemd */
 
@@ -37,7 +38,7 @@ bool own_systemd_do(const char *verb, const char *unit)
 
 	snprintf(runtime, sizeof(runtime), OWN_RUNTIME, geteuid());
 	setenv("XDG_RUNTIME_DIR", runtime, 1);
-	return program_call(ARGV("systemctl", "--user", "-q", verb, unit), NULL, 0, true) == 0;
+	return ctrl_c_systemctl(true, verb, unit, true);
 }
 
 /* It does not wait for user@.service to be active, which may itself wait for the mount. */

@@ -105,8 +105,9 @@ static int unit_request(const struct own_unit *unit, const struct launch *launch
 	const bool started = write(fd, launch->options, (size_t)len) == len &&
 		flock(fd, LOCK_EX) == 0 && own_systemd_do("restart", unit->name);
 	char said[8192];
+	const bool cancelled = !started && ctrl_c_patience() != PATIENCE_WHOLE;
 
-	if (!started && access(unit->link, F_OK) != 0)
+	if (cancelled || (!started && access(unit->link, F_OK) != 0))
 		own_systemd_do("stop", unit->name); /* ends the retries */
 	const ssize_t count = read(fd, said, sizeof(said));
 
@@ -114,7 +115,7 @@ static int unit_request(const struct own_unit *unit, const struct launch *launch
 		fwrite(said, 1, (size_t)count, stderr);
 	unlink(unit->request);
 	close(fd);
-	if (point_mounted(launch->point))
+	if (!cancelled && point_mounted(launch->point))
 		return CODE_OK;
 	return count > 0 ? CODE_ERROR : -1;
 }
@@ -138,7 +139,9 @@ static int unit_try(struct own_unit *unit, const struct launch *launch, bool boo
 	char *earlier = json_slurp(unit->path);
 
 	ctrl_c_defer();
-	const int code = unit_provide(unit, !enabled || boot) ? unit_request(unit, launch) : -1;
+	const bool provided =
+		unit_provide(unit, !enabled || boot) && ctrl_c_patience() == PATIENCE_WHOLE;
+	const int code = provided ? unit_request(unit, launch) : -1;
 
 	if (code != CODE_OK && (!enabled || boot))
 		unit_file_restore(unit->path, earlier);

@@ -132,22 +132,6 @@ static void drop_in_settle(char *path, const char *text)
 	rmdir(path);
 }
 
-/* Runs systemctl. Ctrl-C ends only that client, and systemd continues. So after the first Ctrl-C this waits again. */
-static bool systemctl_await(const char *verb, const char *unit, bool quiet)
-{
-	const enum patience before = ctrl_c_patience();
-	const char *flag = before == PATIENCE_OVER ? "--no-block" : "-q";
-
-	if (program_call(ARGV("systemctl", flag, verb, unit), NULL, 0, quiet) == 0)
-		return true;
-	if (before != PATIENCE_WHOLE || ctrl_c_patience() != PATIENCE_SHORT)
-		return false;
-	say("waiting for systemd; press Ctrl-C again to cancel, which restores the unit's earlier options");
-	if (strcmp(verb, "restart") == 0)
-		verb = "start"; /* joins the job that is under way */
-	return program_call(ARGV("systemctl", flag, verb, unit), NULL, 0, quiet) == 0;
-}
-
 /* Gives the unit the options of `launch`, and calls `act`. If either fails, it restores the unit's earlier options. */
 static bool options_try(const struct launch *launch, bool (*act)(const char *point))
 {
@@ -161,13 +145,14 @@ static bool options_try(const struct launch *launch, bool (*act)(const char *poi
 
 	ctrl_c_defer();
 	const bool loaded = !changes ||
-		(drop_in_write(path, extras) && systemctl_await("daemon-reload", NULL, false));
+		(drop_in_write(path, extras) &&
+			ctrl_c_systemctl(false, "daemon-reload", NULL, false));
 	const bool done = loaded && ctrl_c_patience() == PATIENCE_WHOLE && act(launch->point);
 
-	/* A file without options goes only now, since a full disk might not take the earlier one back. */
+	/* Remove a drop-in without options only after success. On a full disk, a removed file could not be restored. */
 	if (changes && (!done || !*extras)) {
 		drop_in_settle(path, done ? NULL : earlier);
-		systemctl_await("daemon-reload", NULL, false);
+		ctrl_c_systemctl(false, "daemon-reload", NULL, false);
 	}
 	ctrl_c_resume(!done);
 	free(earlier);
@@ -183,8 +168,9 @@ static void empty_state_remove(const char *point)
 	rmdir(path);
 }
 
-/* Prints from the unit's journal why it has not `started`, or else the daemon's warnings about earlier locks. */
-static void journal_repeat(const char *unit, struct timespec since, bool started, bool retries)
+/* Prints from the unit's journal why it has not `started`, or else the daemon's warnings about earlier locks. If this command
+ * has `chosen` the options, any other state directory was asked for or has had its warning. */
+static void journal_repeat(const char *unit, struct timespec since, bool started, bool chosen)
 {
 	char from[48], match[UNIT_ROOM + 16], said[JOURNAL_TEXT] = "", *rest = said;
 	const char *cause = "see the system log";
@@ -198,54 +184,58 @@ static void journal_repeat(const char *unit, struct timespec since, bool started
 	for (const char *line; (line = strsep(&rest, "\n"));) {
 		const bool is_warning = strstr(line, WAS_SERVED) && !strstr(line, "cannot mount");
 
-		if (is_warning && started)
+		if (is_warning && started && !(chosen && strstr(line, NOW_USES)))
 			fprintf(stderr, "%s\n", line);
 		else if (!is_warning && *line)
 			cause = line;
 	}
 	if (!started)
-		say("%s does not start%s: %s", unit, retries ? ", and keeps retrying" : "", cause);
+		say("%s does not start%s: %s", unit, chosen ? "" : ", and keeps retrying", cause);
 }
 
-/* Restarts the unit. After a failure it stops the unit, unless `retries` is true. */
-static bool unit_restart(const char *point, bool retries)
+/* Restarts the unit. After a failure it stops the unit, if this command has `chosen` the options or is cancelled. */
+static bool unit_restart(const char *point, bool chosen)
 {
 	char unit[UNIT_ROOM];
 	struct timespec since;
 
 	unit_name(unit, SETUP_UNIT, point);
 	clock_gettime(CLOCK_REALTIME, &since);
-	const bool started = systemctl_await("restart", unit, true);
+	const bool started = ctrl_c_systemctl(false, "restart", unit, true);
 
-	if (!started && !retries) {
-		systemctl_await("stop", unit, false);
+	if (!started && (chosen || ctrl_c_patience() == PATIENCE_OVER)) {
+		ctrl_c_systemctl(false, "stop", unit, false);
 		empty_state_remove(point);
 	}
 	if (ctrl_c_patience() != PATIENCE_OVER)
-		journal_repeat(unit, since, started, retries);
+		journal_repeat(unit, since, started, chosen);
 	return started;
 }
 
-static bool unit_start_once(const char *point)
+static bool unit_start_chosen(const char *point)
 {
-	return unit_restart(point, false);
+	return unit_restart(point, true);
 }
 
 static bool unit_enable_await(const char *point)
 {
 	char unit[UNIT_ROOM];
 
-	return systemctl_await("enable", unit_name(unit, SETUP_UNIT, point), false);
+	return ctrl_c_systemctl(false, "enable", unit_name(unit, SETUP_UNIT, point), false);
 }
 
 bool service_start(const char *point)
 {
-	return unit_restart(point, true);
+	ctrl_c_defer();
+	const bool started = unit_restart(point, false);
+
+	ctrl_c_resume(!started);
+	return started;
 }
 
 bool service_launch(const struct launch *launch)
 {
-	return options_try(launch, unit_start_once);
+	return options_try(launch, unit_start_chosen);
 }
 
 bool service_enable(const struct launch *launch)
