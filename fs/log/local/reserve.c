@@ -38,48 +38,67 @@ void reserve_init(struct disk *disk)
 	disk->reserve.room = disk->reserve.each = 0;
 }
 
-bool reserve_disk_is_low(const struct disk *disk)
+/* Returns true if the disk would be low after the log took `more` bytes. */
+static bool is_low_after(const struct disk *disk, uint64_t more)
 {
 	struct statvfs fs;
 
 	return fstatvfs(disk->dir, &fs) == 0 &&
 		(uint64_t)fs.f_bavail * fs.f_frsize <
-		least(FREE_MOST, (uint64_t)fs.f_blocks * fs.f_frsize / 16);
+		more + least(FREE_MOST, (uint64_t)fs.f_blocks * fs.f_frsize / 16);
 }
 
-/* Allocates a range. Only a lack of space is an error, since a write reports the others. On a full disk XFS refuses even a
- * range that is allocated, so callers leave that part out. */
+bool reserve_disk_is_low(const struct disk *disk)
+{
+	return is_low_after(disk, 0);
+}
+
+/* Allocates a range. Returns 0, an errno that means a full disk, or EOPNOTSUPP if the file system lacks this mode. A write
+ * reports other errors. On a full disk XFS refuses even a range that is allocated, so callers leave that part out. */
 static int range_allocate(int fd, int mode, uint64_t from, uint64_t to)
 {
 	if (from >= to || fallocate(fd, mode, (off_t)from, (off_t)(to - from)) == 0)
 		return 0;
-	return no_space(errno) ? errno : 0;
+	return no_space(errno) || errno == EOPNOTSUPP ? errno : 0;
 }
 
-/* Creates a reserve file, or extends it to `size`. Returns as range_allocate() does. */
-static int file_extend(int dir, const char *name, uint64_t size)
+/* Extends a file with padding, wholly or not at all. NFS may report a full disk only at the sync. Returns true on success. */
+static bool range_write(int fd, uint64_t from, uint64_t to)
 {
-	int fd = file_open(dir, name, O_RDWR | O_CREAT), err = 0;
+	if (segment_pad(fd, from, to) == 0 && fdatasync(fd) == 0)
+		return true;
+	file_shorten(fd, from);
+	return false;
+}
+
+/* Creates a reserve file, or extends it to `size`. Without fallocate(2) it writes the file, unless that leaves the disk low.
+ * Returns as range_allocate() does. */
+static int file_extend(const struct disk *disk, const char *name, uint64_t size)
+{
+	int fd = file_open(disk->dir, name, O_RDWR | O_CREAT), err = 0;
 	struct stat st;
 
 	if (fd < 0)
 		return no_space(errno) ? errno : 0;
 	if (fstat(fd, &st) == 0)
 		err = range_allocate(fd, 0, (uint64_t)st.st_size, size);
+	if (err == EOPNOTSUPP && !is_low_after(disk, size - (uint64_t)st.st_size) &&
+		range_write(fd, (uint64_t)st.st_size, size))
+		err = 0;
 	file_close(&fd);
 	return err;
 }
 
-/* Makes both reserve files at least this long. */
+/* Makes both reserve files at least this long. A file that cannot be written is tried again when the margin is renewed. */
 static int files_extend(struct disk *disk, uint64_t each)
 {
 	int err;
 
 	if (each <= disk->reserve.each)
 		return 0;
-	if ((err = file_extend(disk->dir, names[0], each)) != 0 ||
-		(err = file_extend(disk->dir, names[1], each)) != 0 ||
-		(err = file_extend(disk->dir, RESERVE_ASIDE, disk->reserve.margin)) != 0)
+	if (no_space(err = file_extend(disk, names[0], each)) ||
+		no_space(err = file_extend(disk, names[1], each)) ||
+		no_space(err = file_extend(disk, RESERVE_ASIDE, disk->reserve.margin)))
 		return err;
 	disk->reserve.each = each;
 	return 0;
@@ -94,9 +113,14 @@ int reserve_extend(struct disk *disk, int fd, uint64_t size, uint64_t checkpoint
 
 	if (err == 0)
 		err = range_allocate(fd, FALLOC_FL_KEEP_SIZE, *room > size ? *room : size, wanted);
-	if (err == 0)
-		*room = wanted;
-	return err;
+	if (no_space(err))
+		return err;
+	/* Here only a reused file has a margin, so the log stays in such files until the disk has room again. */
+	if (err == EOPNOTSUPP && disk->count && disk_last(disk)->length &&
+		reserve_disk_is_low(disk))
+		return ENOSPC;
+	*room = wanted;
+	return 0;
 }
 
 int reserve_renew(struct disk *disk)
@@ -170,7 +194,7 @@ bool reserve_adopt(struct disk *disk, const struct segment *segment)
 		return false;
 	segment_name(segment->start, old);
 	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
-		if (file_extend(disk->dir, names[i], need) == 0)
+		if (file_extend(disk, names[i], need) == 0)
 			continue;
 		if (renameat(disk->dir, old, disk->dir, names[i]) != 0)
 			return false;
@@ -185,11 +209,14 @@ bool reserve_adopt(struct disk *disk, const struct segment *segment)
  * is left alone. Returns -1 if the file is of no use. */
 static int candidate_open(int dir, const char *name, int flags, uint64_t need, uint64_t *length)
 {
-	int fd = file_open(dir, name, O_RDWR | flags);
+	int fd = file_open(dir, name, O_RDWR | flags), err = ENOENT;
+	const bool is_reserve = flags & O_CREAT; /* a file of the log must keep its length */
 	struct stat st;
 
-	if (fd >= 0 && fstat(fd, &st) == 0 && st.st_nlink == 1 &&
-		range_allocate(fd, FALLOC_FL_KEEP_SIZE, (uint64_t)st.st_size, need) == 0)
+	if (fd >= 0 && fstat(fd, &st) == 0 && st.st_nlink == 1)
+		err = range_allocate(fd, FALLOC_FL_KEEP_SIZE, (uint64_t)st.st_size, need);
+	if (err == 0 ||
+		(err == EOPNOTSUPP && is_reserve && range_write(fd, (uint64_t)st.st_size, need)))
 		*length = (uint64_t)st.st_size > need ? (uint64_t)st.st_size : need;
 	else
 		file_close(&fd);

@@ -9,7 +9,10 @@
  *   4. If no such file holds the state, the journal is down, and only the ends of holds use the margin.
  *
  * A lack of inodes and a quota count as a full disk. A copy-on-write file system needs free blocks to overwrite a file, so
- * there the log depends on the blocks that it frees. */
+ * there the log depends on the blocks that it frees.
+ *
+ * NFS cannot allocate past the end of a file, so only a reused file has a margin there, and the batch that finds the disk
+ * full fails. NFS before 4.2 cannot allocate at all, so the reserve files are written and synced when they grow. */
 #ifndef FS_RESERVE_H
 #define FS_RESERVE_H
 
@@ -27,7 +30,8 @@ struct segment;
 struct reserve {
 	/* How many bytes must stay allocated past the end of the log's newest file. */
 	uint64_t margin;
-	/* How many bytes of the log's newest file are known to be allocated, counted from its start. */
+	/* How many bytes of the log's newest file are known to be allocated, counted from its start. On NFS it only
+	 * says when to extend the reserve files again. */
 	uint64_t room;
 	/* The size that each of the two reserve files, which set space aside for the log, is known to have; 0 if not
 	 * known. */
