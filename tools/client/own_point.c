@@ -7,12 +7,22 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "base/output.h"
+#include "core/base/linux.h"
 #include "mounts.h"
 #include "remount.h"
 #include "setup.h"
+
+bool own_home_is_remote(void)
+{
+	const char *home = geteuid() != 0 ? setup_home() : NULL;
+	struct statfs fs;
+
+	return home && statfs(home, &fs) == 0 && magic_is_remote((uint32_t)fs.f_type);
+}
 
 bool own_point_link(char link[PATH_MAX])
 {
@@ -93,7 +103,7 @@ bool own_systemd_is_usable(void)
 	return strcmp(account, home) == 0;
 }
 
-/* The mount also returns if the folder has other files. */
+/* The mount also returns if the folder has other files. In a shared home, rmdir would detach the other machines' mounts. */
 #define MOVE "%s unmount ~" SETUP_OWN_POINT " && rmdir ~" SETUP_OWN_POINT " ~/.local/mnt; %s mount"
 #define LINGER "sudo loginctl enable-linger %s && "
 
@@ -103,7 +113,7 @@ void own_linger_advise(char *out, size_t room, const char *point)
 	const char *lokt = remount_words("lokt", false);
 
 	word_quote(name, own_user_name());
-	if (own_point_is_in_home(point))
+	if (own_point_is_in_home(point) && !own_home_is_remote())
 		snprintf(out, room, LINGER MOVE " --boot", name, lokt, lokt);
 	else
 		snprintf(out, room, LINGER "%s mount --boot %s", name, lokt,
@@ -118,7 +128,7 @@ void own_point_advise(char *out, size_t room, const char *point)
 	struct stat st;
 
 	snprintf(out, room, "exclude ~/.local/mnt from them");
-	if (!own_systemd_is_usable() || !instance_escape(instance, point))
+	if (!own_systemd_is_usable() || own_home_is_remote() || !instance_escape(instance, point))
 		return;
 	snprintf(wanted, sizeof(wanted), OWN_WANTS "/" OWN_PREFIX "%s.service", setup_home(),
 		instance);

@@ -27,6 +27,9 @@
 /* The warning for a plain folder that was restored from a backup of a mount. point_copy_advise() writes the remedy. */
 #define POINT_COPY "is a restored copy of a mount, whose locks exclude nobody"
 
+/* Returns true if the user is not root, and has a home on a network file system. Other machines may share that home. */
+bool own_home_is_remote(void);
+
 /* Writes the path of ~/.local/mnt. Returns false for root, and for a user without a home. */
 bool own_point_link(char link[PATH_MAX]);
 
@@ -54,8 +57,8 @@ bool own_systemd_lingers(void);
 bool own_systemd_is_usable(void);
 
 /* Writes a shell command line for a user whose systemd runs only during a login. The line runs `sudo loginctl enable-linger`
- * (sudo avoids polkit), and makes the mount at `point` start at boot. It also moves the mount out of the home folder if
- * necessary. */
+ * (sudo avoids polkit), and makes the mount at `point` start at boot. It also moves the mount out of the home folder, unless
+ * that is remote. */
 void own_linger_advise(char *out, size_t room, const char *point);
 
 /* Writes the advice for a mount inside the home folder: exclude it from backups, or move it. See own_point_is_in_home(). */

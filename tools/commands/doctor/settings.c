@@ -3,8 +3,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
+#include "base/json.h"
+#include "core/base/linux.h"
 #include "doctor.h"
 
 #define DESCRIPTORS_LEAST 4096
@@ -93,6 +96,19 @@ static void descriptors_read(struct doctor *doctor)
 		closedir(dir);
 }
 
+static void remote_check(struct doctor *doctor)
+{
+	struct statfs fs;
+
+	if (doctor->status && !json_object(doctor->status, "cluster") &&
+		statfs(doctor->state, &fs) == 0 && magic_is_remote((uint32_t)fs.f_type))
+		doctor_add(doctor, LEVEL_NOTE, "state",
+			"move it to a local disk; see A SHARED HOME in loktfs(8)",
+			"%.200s is on a network file system: "
+			"other machines still have separate locks, and a stall can kill a job that has a TTL",
+			doctor->state);
+}
+
 void settings_check(struct doctor *doctor)
 {
 	if (doctor->uid == 0)
@@ -100,4 +116,5 @@ void settings_check(struct doctor *doctor)
 	command_line_read(doctor);
 	descriptors_read(doctor);
 	descriptors_check(doctor);
+	remote_check(doctor);
 }

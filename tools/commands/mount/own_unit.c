@@ -238,12 +238,17 @@ bool own_unit_add(const char *point)
 
 bool own_unit_remove(const char *point)
 {
+	char word[WORD_QUOTED];
 	struct own_unit unit;
 
 	if (!unit_locate(&unit, point))
 		return false;
 	const bool enabled = unlink(unit.link) == 0;
 
+	if (enabled && hints_are_wanted() && own_home_is_remote())
+		say("other machines that share your home no longer mount at boot either; "
+		    "to undo that, run on one of them: %s mount --boot %s",
+			remount_words("lokt", false), word_quote(word, unit.point));
 	if (unlink(unit.path) == 0 && own_systemd_is_usable() && own_systemd_do("stop", unit.name))
 		own_systemd_do("daemon-reload", NULL);
 	return enabled;
