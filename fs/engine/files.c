@@ -9,6 +9,7 @@
 
 #include "core/state/node.h"
 #include "fs/store/contents.h"
+#include "fs/store/state_file.h"
 #include "fs/system/message.h"
 #include "fs/system/wire.h"
 #include "removed.h"
@@ -49,8 +50,11 @@ static void contents_compare(
 	struct event event = {.kind = EVENT_WRITE, .change = &change};
 
 	if (!contents_look(host->contents, journal_directory(&host->journal), node->number,
-		    &change.size, &change.mtime_ns))
+		    &change.size, &change.mtime_ns)) {
+		if (file_unreadable(errno)) /* the file keeps its size, and readers get an error */
+			return;
 		change.mtime_ns = node->mtime_ns;
+	}
 	if (change.size < node->size)
 		loss_add(loss, node, change.size);
 	else if (!unseen ||

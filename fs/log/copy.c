@@ -75,8 +75,8 @@ static uint64_t token_last(const struct disk *disk)
 	return token;
 }
 
-/* Finds the last valid line, and quarantines the rest. */
-static void end_check(struct journal *journal)
+/* Finds the last valid line, and quarantines the rest. Returns false, with errno set, if a file cannot be read. */
+static bool end_check(struct journal *journal)
 {
 	struct disk *disk = &journal->disk;
 
@@ -84,6 +84,9 @@ static void end_check(struct journal *journal)
 		const struct segment last = *disk_last(disk);
 		size_t len = 0;
 		char *data = last.odd ? NULL : segment_load(disk->dir, &last, &len);
+
+		if (!data && !last.odd)
+			return false;
 		const size_t good = data ? lines_check(&journal->chain, data, len) : 0;
 
 		free(data);
@@ -92,8 +95,9 @@ static void end_check(struct journal *journal)
 		if ((good == 0 || good < last.size) && !damage_end(disk, last.start + good))
 			journal->write_err = EIO;
 		if (good > 0 || journal->write_err)
-			return;
+			break;
 	}
+	return true;
 }
 
 /* A gap begins a new file, so that readers are told what they have missed. Returns 0 or an errno. */
@@ -184,9 +188,8 @@ static bool backlog_recover(struct journal *journal, const struct backlog *backl
 bool journal_start_copy(
 	struct journal *journal, struct backlog *backlog, uint64_t patience_ns, uint64_t *token)
 {
-	end_check(journal);
-	if (backlog_recover(journal, backlog))
-		end_check(journal);
+	if (!end_check(journal) || (backlog_recover(journal, backlog) && !end_check(journal)))
+		return false;
 	*token = token_last(&journal->disk);
 	return copier_open(journal, backlog, patience_ns);
 }

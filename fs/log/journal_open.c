@@ -9,6 +9,7 @@
 #include "copier.h"
 #include "core/base/timer.h"
 #include "fs/store/member.h"
+#include "fs/store/state_file.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
 #include "journal.h"
@@ -37,7 +38,12 @@ bool journal_open(
 	}
 	if (!disk_open(&journal->disk, state, lock, known.head.seq ? &known.head : NULL, keep))
 		return false;
-	if (member_read(journal->disk.dir, &member) == 0) {
+	const int err = member_read(journal->disk.dir, &member);
+
+	if (err != 0 && err != EBADMSG && file_unreadable(err)) {
+		message(LOG_ERR, "cannot read %s/cluster: %s; check the disk", state,
+			strerror(err));
+	} else if (err == 0) {
 		message(LOG_ERR,
 			"cannot use %s alone: it belongs to a host of a cluster; mount with cluster=%s; "
 			"to leave the cluster, run lokt export there, and lokt import on a mount with another state=",

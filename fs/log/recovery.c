@@ -247,13 +247,15 @@ static void recovery_finish(const struct reading *reading, uint64_t begun_ns)
 bool recover(struct disk *disk, const struct known *known, struct engine **engine,
 	struct chain *chain, struct recovery *recovery)
 {
-	struct reading reading = {.engine = engine,
-		.chain = chain,
-		.recovery = recovery,
-		.seen = note_end(disk->dir),
-		.known = known->head};
+	struct reading reading = {
+		.engine = engine, .chain = chain, .recovery = recovery, .known = known->head};
 	const uint64_t begun_ns = clock_mono();
 
+	if (!note_end_read(disk->dir, &reading.seen)) {
+		message(LOG_WARNING, "cannot read %s/" NOTE_END ": %s; check the disk", disk->path,
+			strerror(errno));
+		disk->damage.blind = true;
+	}
 	*recovery = (struct recovery){.damaged = disk->damage.blind && known->head.seq == 0};
 	if (known->head.seq > reading.seen.seq)
 		reading.seen = known->head;

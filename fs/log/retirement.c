@@ -71,10 +71,10 @@ static bool has_log(int dir)
 {
 	struct segment *segments = NULL;
 	size_t count = 0;
+	const bool listed = segments_find(dir, &segments, &count);
 
-	segments_find(dir, &segments, &count);
 	free(segments);
-	return count > 0;
+	return !listed || count > 0;
 }
 
 static bool is_member(int dir)

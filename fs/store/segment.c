@@ -37,20 +37,15 @@ bool segments_add(struct segment **segments, size_t *count, const struct segment
 }
 
 /* Whether an entry of the directory is called as a segment is, and then which. */
-static bool segment_parse(int dir, const char *name, struct segment *segment)
+static bool segment_parse(const char *name, struct segment *segment)
 {
 	char expected[SEGMENT_NAME];
-	struct stat st;
 
 	*segment = (struct segment){0};
 	if (sscanf(name, "log.%20" SCNu64 ".jsonl", &segment->start) != 1)
 		return false;
 	segment_name(segment->start, expected);
-	if (strcmp(expected, name) != 0 || fstatat(dir, name, &st, AT_SYMLINK_NOFOLLOW) != 0)
-		return false;
-	segment->odd = !S_ISREG(st.st_mode);
-	segment->size = segment->odd ? 0 : (uint64_t)st.st_size;
-	return true;
+	return strcmp(expected, name) == 0;
 }
 
 bool segment_size_read(int fd, struct segment *segment)
@@ -65,8 +60,12 @@ bool segment_size_read(int fd, struct segment *segment)
 
 	while (size > 0 && left == 0) {
 		left = size < sizeof(data) ? size : sizeof(data);
-		if (file_read(fd, data, left, (off_t)(size - left)) != (ssize_t)left)
+		const ssize_t got = file_read(fd, data, left, (off_t)(size - left));
+
+		if (got < 0)
 			return false;
+		size -= left - (size_t)got; /* a running daemon may have cut the file */
+		left = (size_t)got;
 		for (; left > 0 && data[left - 1] == SEGMENT_PADDING; left--)
 			size--;
 	}
@@ -95,18 +94,34 @@ int segment_cut(int fd, const struct segment *segment, uint64_t size)
 	return ftruncate(fd, (off_t)size) == 0 ? 0 : errno;
 }
 
-/* Takes the padding out of the sizes. A file that ends where the next begins has none, and is not opened. */
-static void paddings_find(int dir, struct segment *segments, size_t count)
+/* Finds the size of a segment without its padding. A file that ends where the `next` begins has none, and is not opened.
+ * Returns false with errno set. */
+static bool size_find(int dir, struct segment *segment, const struct segment *next)
 {
-	for (size_t i = 0; i < count; i++) {
-		if (i + 1 < count && segment_end(&segments[i]) == segments[i + 1].start)
-			continue;
-		int fd = segments[i].odd ? -1 : segment_open(dir, &segments[i], O_RDONLY);
+	char name[SEGMENT_NAME];
+	struct stat st;
 
-		if (fd >= 0)
-			segment_size_read(fd, &segments[i]);
-		file_close(&fd);
-	}
+	segment_name(segment->start, name);
+	if (fstatat(dir, name, &st, AT_SYMLINK_NOFOLLOW) != 0)
+		return false;
+	segment->odd = !S_ISREG(st.st_mode);
+	segment->size = segment->odd ? 0 : (uint64_t)st.st_size;
+	if (segment->odd || (next && segment_end(segment) == next->start))
+		return true;
+	int fd = segment_open(dir, segment, O_RDONLY);
+	const bool ok = fd >= 0 && segment_size_read(fd, segment);
+
+	file_close(&fd);
+	return ok;
+}
+
+/* The newest file has the state, so it must be readable. An older one that is not counts as complete. */
+static bool sizes_find(int dir, struct segment *segments, size_t count)
+{
+	for (size_t i = 0; i + 1 < count; i++)
+		if (!size_find(dir, &segments[i], &segments[i + 1]))
+			segments[i].size = segments[i + 1].start - segments[i].start;
+	return size_find(dir, &segments[count - 1], NULL);
 }
 
 bool segments_find(int dir, struct segment **segments, size_t *count)
@@ -119,7 +134,7 @@ bool segments_find(int dir, struct segment **segments, size_t *count)
 	*segments = NULL;
 	*count = 0;
 	while (ok && (errno = 0, entry = readdir(entries)))
-		if (segment_parse(dir, entry->d_name, &segment))
+		if (segment_parse(entry->d_name, &segment))
 			ok = segments_add(segments, count, &segment);
 	ok = ok && errno == 0; /* else there may be more than was listed */
 	int err = errno;
@@ -129,7 +144,7 @@ bool segments_find(int dir, struct segment **segments, size_t *count)
 	errno = err;
 	if (ok && *count) {
 		qsort(*segments, *count, sizeof(**segments), segment_compare);
-		paddings_find(dir, *segments, *count);
+		ok = sizes_find(dir, *segments, *count);
 	}
 	return ok;
 }
@@ -173,12 +188,12 @@ char *segment_load(int dir, const struct segment *segment, size_t *len)
 	return NULL;
 }
 
-void segment_measure(int dir, struct segment *segment)
+bool segment_measure(int dir, struct segment *segment)
 {
 	char data[16384];
 	int fd = segment_open(dir, segment, O_RDONLY);
 	const char *end = NULL;
-	ssize_t got;
+	ssize_t got = -1;
 
 	segment->checkpoint = 0;
 	while (fd >= 0 && !end &&
@@ -187,4 +202,5 @@ void segment_measure(int dir, struct segment *segment)
 		segment->checkpoint += end ? (uint64_t)(end - data) + 1 : (uint64_t)got;
 	}
 	file_close(&fd);
+	return got >= 0;
 }

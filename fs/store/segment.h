@@ -23,7 +23,8 @@ struct segment {
 /* The name of the segment that begins there. */
 void segment_name(uint64_t start, char name[SEGMENT_NAME]);
 
-/* Finds the segments in a directory, in order; `segments` is allocated. False with errno set. */
+/* Finds the segments in a directory, in order; `segments` is allocated. Returns false, with errno set, if the
+ * directory or the newest file cannot be read. */
 bool segments_find(int dir, struct segment **segments, size_t *count);
 
 /* Adds one to an allocated array. False when there is no memory. */
@@ -39,8 +40,8 @@ int segment_open(int dir, const struct segment *segment, int flags);
  * set. */
 char *segment_load(int dir, const struct segment *segment, size_t *len);
 
-/* Finds out where its first line ends. */
-void segment_measure(int dir, struct segment *segment);
+/* Finds out where its first line ends. Returns false if the file cannot be read. */
+bool segment_measure(int dir, struct segment *segment);
 
 /* Sets its `size` and `length` from its file. Returns false with errno set. */
 bool segment_size_read(int fd, struct segment *segment);

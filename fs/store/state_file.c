@@ -18,10 +18,12 @@ int file_open(int dir, const char *name, int flags)
 			errno = EMEDIUMTYPE;
 		return -1;
 	}
-	if (fstat(fd, &st) == 0 && S_ISREG(st.st_mode))
-		return fd;
-	close(fd);
-	errno = EMEDIUMTYPE;
+	if (fstat(fd, &st) == 0) {
+		if (S_ISREG(st.st_mode))
+			return fd;
+		errno = EMEDIUMTYPE;
+	}
+	file_close(&fd);
 	return -1;
 }
 
@@ -40,6 +42,11 @@ bool file_odd(int dir, const char *name)
 	struct stat st;
 
 	return fstatat(dir, name, &st, AT_SYMLINK_NOFOLLOW) == 0 && !S_ISREG(st.st_mode);
+}
+
+bool file_unreadable(int err)
+{
+	return err != ENOENT && err != ENOTDIR && err != EMEDIUMTYPE;
 }
 
 int file_write(int fd, const char *data, size_t len)

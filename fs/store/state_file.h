@@ -19,6 +19,9 @@ void file_close(int *fd);
 /* Whether there is something of that name which file_open() would not open. */
 bool file_odd(int dir, const char *name);
 
+/* Returns true if a file may be there although opening or reading it has failed with `err`. */
+bool file_unreadable(int err);
+
 /* Writes all of `data`. 0, or an errno. */
 int file_write(int fd, const char *data, size_t len);
 

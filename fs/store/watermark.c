@@ -18,6 +18,7 @@
 struct line {
 	char text[128]; /* NUL-terminated */
 	size_t len;
+	bool unreadable; /* the file may have a line, but an error hides it */
 };
 
 /* What is in the file; nothing if that cannot be read. */
@@ -27,6 +28,7 @@ static struct line line_read(int dir, const char *name)
 	const ssize_t len = file_load(dir, name, line.text, sizeof(line.text));
 
 	line.len = len > 0 ? (size_t)len : 0;
+	line.unreadable = len < 0 && file_unreadable(errno);
 	return line;
 }
 
@@ -126,11 +128,20 @@ int note_tokens_raise(int dir, uint64_t mark)
 	return err;
 }
 
-struct chain_head note_end(int dir)
+bool note_end_read(int dir, struct chain_head *head)
 {
 	const struct line line = line_read(dir, NOTE_END);
 
-	return end_said(&line);
+	*head = line.unreadable ? (struct chain_head){0} : end_said(&line);
+	return !line.unreadable;
+}
+
+struct chain_head note_end(int dir)
+{
+	struct chain_head head;
+
+	note_end_read(dir, &head);
+	return head;
 }
 
 void note_end_write(int dir, const struct chain_head *head)

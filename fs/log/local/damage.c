@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
+#include <sys/param.h>
 #include <syslog.h>
 
 #include "core/base/chain.h"
@@ -121,29 +122,36 @@ bool damage_settle(struct disk *disk)
 	return !disk->damage.left;
 }
 
-/* Reads the end of a segment's first line, or of its last. False if it is not that long. */
-static bool tail_read(const struct disk *disk, const struct segment *segment, uint64_t end,
+/* Reads the end of a segment's first line, or of its last. Returns fewer bytes than `len` if the segment is not that long,
+ * or -1 if it cannot be read. */
+static ssize_t tail_read(const struct disk *disk, const struct segment *segment, uint64_t end,
 	char *tail, size_t len)
 {
-	int fd = end >= len ? segment_open(disk->dir, segment, O_RDONLY) : -1;
-	bool ok = fd >= 0 && file_read(fd, tail, len, (off_t)(end - len)) == (ssize_t)len;
+	int fd = segment_open(disk->dir, segment, O_RDONLY);
+	const ssize_t got =
+		fd < 0 ? -1 : file_read(fd, tail, MIN(len, end), (off_t)(end - MIN(len, end)));
 
 	file_close(&fd);
-	return ok;
+	return got;
 }
 
-/* Whether a segment's first line names the hash of the line that ends at `end` in the one before it. */
+/* Whether a segment's first line names the hash of the line that ends at `end` in the one before it. A read error is no
+ * evidence against that. */
 static bool follows(
 	struct disk *disk, struct segment *segment, const struct segment *before, uint64_t end)
 {
-	static const size_t len =
-		CHAIN_HEX + sizeof("\"}\n") - 1; /* of a hash and the end of a line */
-	char own[2 * CHAIN_HEX + 16], other[CHAIN_HEX + 16];
+	char own[2 * CHAIN_HEX + 10],
+		other[CHAIN_HEX + 3]; /* a line ends with its hash and 3 bytes */
 
-	segment_measure(disk->dir, segment);
-	return tail_read(disk, segment, segment->checkpoint, own, 2 * CHAIN_HEX + 10) &&
-		tail_read(disk, before, end, other, len) && memcmp(own, other, CHAIN_HEX) == 0 &&
-		memcmp(other + CHAIN_HEX, "\"}\n", len - CHAIN_HEX) == 0;
+	if (!segment_measure(disk->dir, segment))
+		return true;
+	const ssize_t own_len = tail_read(disk, segment, segment->checkpoint, own, sizeof(own));
+	const ssize_t other_len = tail_read(disk, before, end, other, sizeof(other));
+
+	if (own_len < 0 || other_len < 0)
+		return true;
+	return own_len == sizeof(own) && other_len == sizeof(other) &&
+		memcmp(own, other, CHAIN_HEX) == 0 && memcmp(other + CHAIN_HEX, "\"}\n", 3) == 0;
 }
 
 /* Whether the segment before this one leads up to it; what is behind its `size` is set aside. One that is

@@ -134,7 +134,7 @@ void disk_leave(const struct disk *disk)
 static bool is_left(int dir)
 {
 	int fd = file_open(dir, DISK_LEFT, O_RDONLY);
-	const bool left = fd >= 0;
+	const bool left = fd >= 0 || file_unreadable(errno);
 
 	file_close(&fd);
 	return left;
