@@ -11,6 +11,9 @@
 #define LOSS_NOTE "lost"
 #define LOSS_TEXT 40 /* buffer size for the target of the link LOSS_NOTE */
 
+/* Marks the name of a quarantined end of the log that a power failure explains. It is no sign of a bad disk. */
+#define LOSS_UNSYNCED "unsynced."
+
 enum loss { LOSS_NONE, LOSS_MISSING, LOSS_EMPTY, LOSS_OUTDATED, LOSS_REPLACED, LOSSES };
 
 /* Returns the keyword for the way in which the audit log was lost. The link LOSS_NOTE and the log line "token-jump"

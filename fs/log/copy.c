@@ -92,7 +92,7 @@ static bool end_check(struct journal *journal)
 		free(data);
 		if (good == 0)
 			chain_init(&journal->chain);
-		if ((good == 0 || good < last.size) && !damage_end(disk, last.start + good))
+		if ((good == 0 || good < last.size) && !damage_end(disk, last.start + good, false))
 			journal->write_err = EIO;
 		if (good > 0 || journal->write_err)
 			break;

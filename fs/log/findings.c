@@ -46,7 +46,12 @@ static void damage_record(struct journal *journal, struct effects *fx, const str
 {
 	struct record *record;
 
-	if (found->missing > 0 || found->another)
+	if (found->missing > 0 && found->unsynced)
+		message(LOG_NOTICE,
+			"the machine was not shut down cleanly, as in a power failure: "
+			"the log in %s lacks its last, unsynced lines, and token numbers skip ahead",
+			journal->disk.path);
+	else if (found->missing > 0 || found->another)
 		damage_tell(journal, found);
 	findings_aside(journal, fx);
 	if (found->missing > 0 || found->another) {

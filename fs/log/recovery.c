@@ -32,7 +32,9 @@ struct reading {
 	struct chain_head known;
 	int64_t wall_ms;           /* of the last line */
 	char boot[DETAIL_MAX + 1]; /* of the last line that names one */
-	bool rejected; /* a line was rejected, perhaps after it had changed the engine */
+	bool rejected;      /* a line was rejected, perhaps after it had changed the engine */
+	uint64_t at;        /* where the line that is replayed ends in its file */
+	uint64_t server_at; /* the same of the last line that a server has begun with, or 0 */
 };
 
 static int part_replay(void *context, const struct record *part)
@@ -58,6 +60,8 @@ static void line_note(struct reading *reading, const struct record *record)
 	}
 	if (reports_log_damage(record)) /* and no checkpoint came after it */
 		recovery->damaged = true;
+	if (record->kind == RECORD_START || (record->kind == RECORD_RECOVER && !record->detail[0]))
+		reading->server_at = reading->at;
 	if (record->boot[0])
 		strcpy(reading->boot, record->boot);
 	if (record->kind == RECORD_CREATE)
@@ -117,6 +121,7 @@ static size_t lines_replay(struct reading *reading, const char *data, size_t len
 
 		if (chain_check(chain, line, line_len) != OK)
 			break;
+		reading->at = at + line_len + 1;
 		int err = line_replay(reading, line, line_len);
 
 		if (err != OK) {
@@ -140,6 +145,7 @@ static bool reading_begin(struct reading *reading)
 	engine_destroy(*reading->engine);
 	*reading->engine = engine_create();
 	reading->rejected = false;
+	reading->server_at = 0;
 	chain_init(reading->chain);
 	if (*reading->engine)
 		return true;
@@ -156,6 +162,29 @@ static bool torn(const struct reading *reading, const char *boot, const char *re
 	return reading->recovery->lines > 0 && unfinished &&
 		strcmp(reading->recovery->boot, boot) == 0 &&
 		reading->seen.seq <= reading->chain->head.seq;
+}
+
+/* Returns true if the machine went down under a running daemon, and the rest of the file is what that leaves. That is at most
+ * the start of one line, and then only zeros. */
+static bool power_failed(
+	const struct reading *reading, const char *boot, const char *rest, size_t len)
+{
+	const struct recovery *recovery = reading->recovery;
+
+	while (len > 0 && rest[len - 1] == '\0')
+		len--;
+	return recovery->running && !recovery->damaged && reading->known.seq == 0 &&
+		strcmp(reading->boot, boot) != 0 && (len == 0 || *rest == '{') &&
+		!memchr(rest, '\n', len) && !memchr(rest, '\0', len);
+}
+
+/* Returns true if the `good` bytes of the last file have all that was synced. A note from before the last server's first
+ * line, or from an earlier file, proves nothing: that server may be of a version that writes no note. */
+static bool synced_is_intact(const struct reading *reading, const struct disk *disk, size_t good)
+{
+	const uint64_t synced = note_synced(disk->dir), start = disk_last(disk)->start;
+
+	return synced > 0 && synced >= start + reading->server_at && synced <= start + good;
 }
 
 /* What does not count is about to be set aside: until the log says so, `end` does, or a daemon that came
@@ -204,6 +233,9 @@ static bool last_replay(struct reading *reading, struct disk *disk, const char *
 		return false;
 	}
 	*done = good > 0;
+	reading->recovery->unsynced = good > 0 &&
+		power_failed(reading, boot, data + good, len - good) &&
+		synced_is_intact(reading, disk, good);
 	if (data && good == len && good == last.size && len > 0) {
 		free(data);
 		return true;
@@ -216,7 +248,7 @@ static bool last_replay(struct reading *reading, struct disk *disk, const char *
 			disk->reached = segment_end(&last);
 	}
 	free(data);
-	if (damage_end(disk, last.start + good))
+	if (damage_end(disk, last.start + good, reading->recovery->unsynced))
 		return true;
 	if (good > 0)
 		damage_leave(disk, last.start + good);

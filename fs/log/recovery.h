@@ -25,6 +25,7 @@ struct recovery {
 	bool running;               /* it did not say that it stopped */
 	bool torn;                  /* its last line is cut short, and that is all */
 	bool damaged;               /* more than that is missing, or was changed */
+	bool unsynced;              /* a power failure explains all that is missing */
 	bool another;               /* a line that was seen is another by now */
 	uint32_t format;            /* of the checkpoint, as record::format */
 	uint64_t lines;             /* that were read */

@@ -7,12 +7,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/xattr.h>
 #include <syslog.h>
 #include <unistd.h>
 
 #include "fs/system/message.h"
 #include "quarantine.h"
 #include "state_file.h"
+
+#define SYNCED "user.lokt.synced"
 
 /* A line, or what is in the place of one. */
 struct line {
@@ -150,6 +153,23 @@ void note_end_write(int dir, const struct chain_head *head)
 	int fd = head->seq > 0 ? line_write(dir, NOTE_END, &line) : -1;
 
 	file_close(&fd);
+}
+
+uint64_t note_synced(int dir)
+{
+	struct line line = {0};
+	const ssize_t len = fgetxattr(dir, SYNCED, line.text, sizeof(line.text) - 1);
+
+	line.len = len > 0 ? (size_t)len : 0;
+	return tokens_said(&line);
+}
+
+void note_synced_write(int dir, uint64_t offset)
+{
+	const struct line line = line_of_tokens(offset);
+
+	if (fsetxattr(dir, SYNCED, line.text, line.len, 0) != 0)
+		fremovexattr(dir, SYNCED); /* the old value would hide the loss of later lines */
 }
 
 enum loss note_loss(int dir, uint64_t *token)

@@ -42,6 +42,14 @@ bool note_end_read(int dir, struct chain_head *head);
 /* Says which it is. That it cannot be said is no error. */
 void note_end_write(int dir, const struct chain_head *head);
 
+/* Returns the offset up to which the log was last synced, or 0 if that is not known. It is kept in an extended attribute of
+ * the directory, and only decides how a lost end is reported. */
+uint64_t note_synced(int dir);
+
+/* Notes that offset. Call it before the sync: ext4 and XFS then commit the note with the lines, so it does not lag behind a
+ * line that a client relies on. A failure is no error. */
+void note_synced_write(int dir, uint64_t offset);
+
 /* Returns the loss that was noted, with the least token from then on, or LOSS_NONE. */
 enum loss note_loss(int dir, uint64_t *token);
 

@@ -317,6 +317,9 @@ int __wrap_fsync(int fd)
 
 	if (vfd->kind == VFD_FILE && !world->in_thread && vfile_is_history(vfd->vfile))
 		fail("everybody waits while %s is synced, which is history", vfd->vfile->name);
+	if (vfd->kind == VFD_FILE && !world->in_thread && vfd->vfile->log_start != NONE &&
+		strtoull(world->synced_note, NULL, 10) <= vfd->vfile->log_start)
+		fail("%s is synced before the note says so", vfd->vfile->name);
 	point("before a sync");
 	if (world->faults.sync_bad) {
 		say("the sync fails");
@@ -372,6 +375,21 @@ int __wrap_renameat2(int from_dir, const char *from, int to_dir, const char *to,
 	if ((flags & RENAME_NOREPLACE) && vfile_find(name_in(to_dir, to, room)))
 		return oops(EEXIST);
 	return __wrap_renameat(from_dir, from, to_dir, to);
+}
+
+/* The only attribute is the note of how far the log was synced. A power failure keeps it. */
+int __wrap_fsetxattr(int fd, const char *name, const void *value, size_t len, int flags)
+{
+	(void)fd, (void)name, (void)flags;
+	snprintf(world->synced_note, sizeof(world->synced_note), "%.*s", (int)len,
+		(const char *)value);
+	return 0;
+}
+
+ssize_t __wrap_fgetxattr(int fd, const char *name, void *value, size_t room)
+{
+	(void)fd, (void)name;
+	return snprintf(value, room, "%s", world->synced_note);
 }
 
 /* As on XFS, a full disk refuses even a range that is allocated. */

@@ -3,11 +3,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
 #include <syslog.h>
 
 #include "core/base/chain.h"
+#include "core/base/loss.h"
 #include "disk.h"
 #include "fs/store/state_file.h"
 #include "fs/store/watermark.h"
@@ -29,6 +31,8 @@ static bool damage_note(struct disk *disk, bool done, const char *old, uint64_t 
 	}
 	damage->count++;
 	damage->bytes += bytes;
+	if (strstr(old, LOSS_UNSYNCED))
+		return true;
 	if (bytes > 0)
 		message(LOG_WARNING, "%llu bytes of %s/%s failed their check; saved as %s",
 			(unsigned long long)bytes, disk->path, old, damage->name);
@@ -66,13 +70,14 @@ static bool segment_aside(struct disk *disk, const struct segment *segment)
 }
 
 /* The end of a segment, from `size` bytes on. */
-static bool end_aside(struct disk *disk, struct segment *segment, uint64_t size)
+static bool end_aside(struct disk *disk, struct segment *segment, uint64_t size, bool unsynced)
 {
-	char name[SEGMENT_NAME];
+	char plain[SEGMENT_NAME], name[sizeof(LOSS_UNSYNCED) + SEGMENT_NAME];
 	int fd = segment_open(disk->dir, segment, O_RDWR);
 	bool done;
 
-	segment_name(segment->start + size, name);
+	segment_name(segment->start + size, plain);
+	snprintf(name, sizeof(name), "%s%s", unsynced ? LOSS_UNSYNCED : "", plain);
 	done = fd >= 0 && aside_copy(disk->dir, fd, size, segment->size, name, disk->damage.name);
 	if (!done && fd >= 0 && no_space(errno))
 		done = aside_copy_over(
@@ -86,13 +91,13 @@ static bool end_aside(struct disk *disk, struct segment *segment, uint64_t size)
 	return true;
 }
 
-bool damage_end(struct disk *disk, uint64_t offset)
+bool damage_end(struct disk *disk, uint64_t offset, bool unsynced)
 {
 	struct segment *last = disk_last(disk);
 	bool done;
 
 	if (offset > last->start)
-		done = end_aside(disk, last, offset - last->start);
+		done = end_aside(disk, last, offset - last->start, unsynced);
 	else if ((done = segment_aside(disk, last)))
 		disk->count--;
 	return done && disk_last_open(disk);
@@ -117,7 +122,7 @@ bool damage_settle(struct disk *disk)
 	if (!segment_size_read(disk->fd, &found))
 		return false;
 	last->size = found.size;
-	disk->damage.left = last->size > size && !end_aside(disk, last, size);
+	disk->damage.left = last->size > size && !end_aside(disk, last, size, false);
 	last->size = size;
 	return !disk->damage.left;
 }
@@ -165,7 +170,7 @@ static bool leads_up(struct disk *disk, size_t i, uint64_t size, bool thorough)
 		return false;
 	if ((thorough || before->size != size) && !follows(disk, &disk->segments[i], before, end))
 		return false;
-	return before->size <= size || end_aside(disk, before, size);
+	return before->size <= size || end_aside(disk, before, size, false);
 }
 
 void damage_history(struct disk *disk, bool thorough)

@@ -23,8 +23,8 @@ struct damage {
 void damage_names(struct disk *disk);
 
 /* What stands from `offset` to the end of the last segment; all of it, and the segment is gone. False: it could not be
- * set aside. */
-bool damage_end(struct disk *disk, uint64_t offset);
+ * set aside. An `unsynced` end, which a power failure explains, gets no warning and has LOSS_UNSYNCED in its name. */
+bool damage_end(struct disk *disk, uint64_t offset, bool unsynced);
 
 /* Leaves it there for now; nothing is appended meanwhile. */
 void damage_leave(struct disk *disk, uint64_t offset);

@@ -76,7 +76,7 @@ static void history_sync(struct disk *disk)
 	const struct segment *before = disk->count > 1 ? disk_last(disk) - 1 : NULL;
 
 	syncer_start(&disk->syncer, before ? segment_open(disk->dir, before, O_RDONLY) : -1, -1,
-		disk->dir);
+		disk->dir, 0);
 }
 
 /* Finds what is there already. */

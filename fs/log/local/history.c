@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "disk.h"
+#include "fs/store/watermark.h"
 
 int disk_settle(struct disk *disk, bool wait)
 {
@@ -27,6 +28,7 @@ static int last_sync(const struct disk *disk)
 {
 	if (disk->fd < 0 || disk->state == DISK_DOUBTED)
 		return EIO;
+	note_synced_write(disk->dir, disk->end);
 	return fdatasync(disk->fd) == 0 ? 0 : errno;
 }
 
@@ -52,6 +54,6 @@ bool disk_sync_behind(struct disk *disk)
 	const int copy = fcntl(disk->fd, F_DUPFD_CLOEXEC, 0);
 
 	if (copy >= 0)
-		syncer_start(&disk->syncer, copy, -1, disk->dir);
+		syncer_start(&disk->syncer, copy, -1, disk->dir, disk->end);
 	return copy >= 0;
 }

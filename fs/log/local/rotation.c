@@ -8,6 +8,7 @@
 
 #include "fs/store/quarantine.h"
 #include "fs/store/state_file.h"
+#include "fs/store/watermark.h"
 
 #define SEGMENTS 8                     /* at least, that the kept history is divided into */
 #define SEGMENT_MOST (2 * 1024 * 1024) /* of history: a new daemon has to read all of the last */
@@ -102,6 +103,8 @@ static int new_name(struct disk *disk, const char *from, const struct segment *s
 	segment_name(segment->start, name);
 	if ((err = file_rename(disk->dir, from, name)) != 0)
 		return err;
+	if (safe)
+		note_synced_write(disk->dir, segment_end(segment));
 	if (safe && fsync(disk->dir) != 0) {
 		err = errno;
 		if (unlinkat(disk->dir, name, 0) != 0) /* or it would be recovered from */
@@ -135,7 +138,7 @@ static void last_replace(struct disk *disk, const struct segment *segment, int f
 			file_shorten(disk->fd, (uint64_t)size);
 		file_close(&disk->fd);
 	} else {
-		syncer_start(&disk->syncer, disk->fd, size, disk->dir);
+		syncer_start(&disk->syncer, disk->fd, size, disk->dir, segment->start);
 	}
 	disk->fd = fd;
 	disk->state = DISK_WHOLE;

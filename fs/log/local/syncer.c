@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "fs/store/state_file.h"
+#include "fs/store/watermark.h"
 
 static void *sync_both(void *context)
 {
@@ -12,15 +13,18 @@ static void *sync_both(void *context)
 
 	if (syncer->size >= 0)
 		file_shorten(syncer->file, (uint64_t)syncer->size);
+	if (syncer->end > 0)
+		note_synced_write(syncer->dir, syncer->end);
 	if ((syncer->file >= 0 && fdatasync(syncer->file) != 0) || fsync(syncer->dir) != 0)
 		syncer->err = errno;
 	file_close(&syncer->file);
 	return NULL;
 }
 
-void syncer_start(struct syncer *syncer, int file, off_t size, int dir)
+void syncer_start(struct syncer *syncer, int file, off_t size, int dir, uint64_t end)
 {
-	*syncer = (struct syncer){.running = true, .file = file, .size = size, .dir = dir};
+	*syncer = (struct syncer){
+		.running = true, .file = file, .size = size, .dir = dir, .end = end};
 	syncer->alone = pthread_create(&syncer->thread, NULL, sync_both, syncer) != 0;
 	if (syncer->alone)
 		sync_both(syncer);

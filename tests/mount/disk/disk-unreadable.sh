@@ -44,14 +44,14 @@ for when in 1 2 3 4 5 6; do
 done
 
 older=$(lib_stored | tail -n 2 | head -n 1)
-check "a start without an older file" start_failing "${older##*/}" %%stat,openat
+start_failing "${older##*/}" %%stat,openat || fail "no start without an older file"
 finish "an older file"
 
-check "a start without contents/" start_failing contents openat
+start_failing contents openat || fail "no start without contents/"
 refute "a file without its contents is read" cat "$M/files/f"
 finish contents/
 
-refute "a start that cannot tell whether the host is of a cluster" start_failing cluster openat
+! start_failing cluster openat || fail "a start that cannot tell whether the host is of a cluster"
 check "the reason" told "cannot read $S/cluster"
 finish cluster
 
@@ -62,7 +62,7 @@ hold holder x
 token=$(status x .holder.token)
 lokt_stop
 sed -i '/"name":"x"/,$d' "$(lib_stored | tail -n 1)"
-check "a start without the file end" start_failing end openat
+start_failing end openat || fail "no start without the file end"
 hold holder y
 above=$(status y .holder.token)
 [ "$above" -gt "$token" ] || fail "token $above comes after $token"

@@ -131,7 +131,8 @@ static void set_aside_check(struct doctor *doctor, const char *path, const char 
 	int count = 0;
 
 	while (dir && (entry = readdir(dir)))
-		if (strncmp(entry->d_name, "set-aside.", 10) == 0 && count++ == 0)
+		if (strncmp(entry->d_name, "set-aside.", 10) == 0 &&
+			!strstr(entry->d_name, LOSS_UNSYNCED) && count++ == 0)
 			snprintf(first, sizeof(first), "%s", entry->d_name);
 	if (dir)
 		closedir(dir);

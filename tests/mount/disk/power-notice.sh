@@ -1,0 +1,61 @@
+#!/usr/bin/env bash
+# suites: checked
+# A power failure that takes only unsynced lines gets one notice. Any other loss is still called damage.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/power-lib.sh" || exit 1
+
+need python3
+unset -f cut # lib_stored needs cut(1)
+# note get|set|remove [VALUE]: the attribute that says how far the log was synced.
+note() {
+	python3 -c 'import os, sys
+call, path, *value = sys.argv[1:]
+print((getattr(os, call + "xattr")(path, "user.lokt.synced", *map(os.fsencode, value)) or b"").decode())' "$1" "$S" "${@:2}"
+}
+# lose BYTES: all after so many bytes of the last file becomes zeros.
+lose() {
+	truncate -s "$1" "$file"
+	truncate -s $((synced + 900)) "$file"
+}
+# scene NAME DAMAGE: a lease, a hold and a power failure. The lease's line ends $synced bytes into $file.
+scene() {
+	: >"$M/leases/$1"
+	file=$(lib_stored | tail -n 1)
+	synced=$(grep -b -m 1 "\"name\":\"$1\"" "$file" | awk -F: '{ print $1 + length($0) - length($1) }')
+	token=$(jq .token <>"$L/job")
+	power_off
+	disk_mount
+	rm -f "$S"/set-aside.*
+	eval "$2"
+	: >"$T/daemon.log"
+	lokt_launch lease_ttl=1h
+	[ "$(jq .token <>"$L/job")" -gt "$token" ] || fail "$1: a token repeats"
+	"$LOKT" --mount "$M" doctor >"$T/said"
+}
+calm() {
+	scene "$@"
+	check "$1: the notice" grep -q 'as in a power failure' "$T/daemon.log"
+	refute "$1: a warning" grep -E 'damaged|failed their check|check the disk' "$T/daemon.log" "$T/said"
+	check "$1: the lease" state_is "$1" held
+}
+warns() {
+	scene "$@"
+	check "$1: the warning" grep -q 'is damaged' "$T/daemon.log"
+	check "$1: doctor" told 'check the disk'
+}
+
+lokt_launch lease_ttl=1h
+calm zeros 'lose $synced'
+check "the log has the loss" happened '.event == "corrupt-break" and .detail == "end-missing"'
+calm half-line 'lose $synced; printf "{\"seq" | dd of="$file" bs=1 seek=$synced conv=notrunc status=none'
+warns garbage 'lose $synced; echo junk >>"$file"'
+# The note must have reached the disk with the lease.
+warns confirmed 'lose $((synced - 1))'
+warns no-note 'lose $synced; note remove'
+# An older version leaves the note as it was before its start, whatever it syncs.
+: >"$M/leases/before"
+stale=$(note get)$'\n'
+lokt_stop
+lokt_launch lease_ttl=1h
+warns stale-note 'lose $((synced - 1)); note set "$stale"'
+lokt_stop
