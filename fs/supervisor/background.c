@@ -3,6 +3,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -23,6 +25,27 @@ static void place_give(pid_t child)
 	notify(state);
 }
 
+static pid_t starting;
+static volatile sig_atomic_t cancelled;
+
+static void start_cancel(int number)
+{
+	cancelled = number;
+	kill(starting, SIGTERM);
+}
+
+/* Ctrl-C does not reach the child's own session, so the child would mount after this command has failed. A second Ctrl-C ends
+ * this process at once. */
+static void interrupt_forward(pid_t child)
+{
+	const struct sigaction once = {
+		.sa_handler = start_cancel, .sa_flags = (int)SA_RESETHAND | SA_RESTART};
+
+	starting = child;
+	if (signal(SIGINT, SIG_IGN) != SIG_IGN)
+		sigaction(SIGINT, &once, NULL);
+}
+
 int background_begin(void)
 {
 	int ends[2], status;
@@ -39,7 +62,12 @@ int background_begin(void)
 		return setsid() < 0 ? -1 : ends[1];
 	}
 	close(ends[1]);
-	if (read(ends[0], &word, 1) == 1) {
+	interrupt_forward(child);
+	const bool serves = read(ends[0], &word, 1) == 1;
+
+	if (cancelled)
+		raise(SIGINT);
+	if (serves) {
 		place_give(child);
 		_exit(EXIT_SUCCESS);
 	}

@@ -138,7 +138,8 @@ static void server_serves(struct supervisor *supervisor)
 {
 	char word;
 
-	if (read(supervisor->ready, &word, 1) == 1) {
+	/* A start that was cancelled must leave no notes, even if its server has got this far. */
+	if (read(supervisor->ready, &word, 1) == 1 && (supervisor->told || !supervisor->stopping)) {
 		supervisor->served = true;
 		if (!supervisor->told) { /* only now: a mount that fails leaves the earlier notes */
 			start_note(supervisor);

@@ -48,6 +48,18 @@ code 1 mount $point -o "state=$T/earlier,cluster=c,etcd=127.0.0.1:1"
 same "the time of its lock file" "$before" "$(stat -c %y earlier/lock)"
 returns
 
+# ---- Ctrl-C ends a start that waits for etcd ----
+python3 -Sc 'import socket, time; s = socket.create_server(("127.0.0.1", 0)); print(s.getsockname()[1], flush=True); time.sleep(999)' >port &
+wait_until 5 test -s port || fail "no silent server"
+set -m
+env --default-signal=INT "$LOKT" mount $point -o "state=$T/cancelled,cluster=c,etcd=127.0.0.1:$(<port)" 2>said &
+set +m
+wait_until 10 findmnt -t fuse.loktfs || fail "the start does not begin: $(<said)"
+kill -INT -- -$!
+wait_until 10 test ! -e cancelled || fail "the start leaves its state directory"
+refute "the daemon has waited for etcd's answer" grep etcd said
+returns
+
 # ---- an absent disk ----
 point=/mnt/disk
 mkdir disk away
