@@ -16,7 +16,8 @@ bool directory_make(const char *path);
 /* Opens the directory; if `make`, it is made if it is not there. A descriptor; -1 after a message. */
 int directory_open(const char *path, bool make);
 
-#define DIRECTORY_LOCK "lock" /* the file that is locked; see occupant.h for what it says */
+#define DIRECTORY_LOCK "lock"       /* the file that is locked; see occupant.h for what it says */
+#define DIRECTORY_OPTIONS "options" /* the options of the last mount */
 
 /* Takes its lock, for as long as the descriptor is open. `mountpoint` is what it is taken for; NULL: a server that
  * follows its log. -1 after a message, or with errno set. */

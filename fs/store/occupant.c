@@ -84,6 +84,27 @@ int64_t occupant_last(const char *path, char mountpoint[PATH_MAX])
 		: 0;
 }
 
+/* Reads what a state directory says of its last daemon. Returns the ctime of its lock file, or 0 if it has none. */
+static int64_t trace_read(const char *path, char text[2 * ROOM])
+{
+	int dir = open(path, O_PATH | O_DIRECTORY | O_CLOEXEC);
+	struct stat st;
+	const bool found = file_load(dir, DIRECTORY_LOCK, text, ROOM) > 0 &&
+		fstatat(dir, DIRECTORY_LOCK, &st, 0) == 0;
+
+	file_load(dir, DIRECTORY_OPTIONS, text + ROOM, ROOM);
+	file_close(&dir);
+	return found ? st.st_ctim.tv_sec * INT64_C(1000000000) + st.st_ctim.tv_nsec : 0;
+}
+
+bool occupant_is_copied(const char *path, const char *original)
+{
+	char one[2 * ROOM] = "", other[2 * ROOM] = "";
+
+	return trace_read(path, one) > trace_read(original, other) &&
+		memcmp(one, other, sizeof(one)) == 0;
+}
+
 /* Reads where the daemon has mounted from the file. The pid there may be one of another pid namespace, or of a
  * supervisor that was replaced, so a process that has the file open is taken. */
 static struct occupant occupant_read(int dir)

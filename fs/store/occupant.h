@@ -20,6 +20,10 @@ int64_t occupant_last(const char *path, char mountpoint[PATH_MAX]);
 /* Puts back what occupant_last() has read, so that a failed start does not make this directory the latest. */
 void occupant_restore(int lock, const char *mountpoint, int64_t since_ns);
 
+/* Returns true if the state directory `path` is a copy of `original` that no daemon has used since. Both then have the same
+ * signature and options, and the copy's lock file was changed later. */
+bool occupant_is_copied(const char *path, const char *original);
+
 /* Returns true if another process of this machine is seen to have the lock file of `dir` open. */
 bool occupant_is_here(int dir);
 

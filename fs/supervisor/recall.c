@@ -12,13 +12,13 @@
 #include "core/base/linux.h"
 #include "core/base/text.h"
 #include "core/base/word.h"
+#include "fs/store/directory.h"
 #include "fs/store/state_file.h"
 #include "fs/system/message.h"
 #include "option_def.h"
 #include "predecessor.h"
 #include "served.h"
 
-#define NAME "options"
 #define NOTE_MAX (8 * PATH_MAX)
 
 /* Writes the given options as the note has them, each behind a comma. */
@@ -45,7 +45,7 @@ static bool noted_write(const char *state, struct text *text)
 {
 	int dir = open(state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	char note[NOTE_MAX + 1];
-	const ssize_t len = file_load(dir, NAME, note, sizeof(note));
+	const ssize_t len = file_load(dir, DIRECTORY_OPTIONS, note, sizeof(note));
 	const bool whole = len > 0 && note[len - 1] == '\n';
 
 	if (whole && len > 1) {
@@ -66,14 +66,14 @@ void recall_note(const struct options *options)
 	const bool same = noted && old.len == text.len &&
 		(!text.len || memcmp(old.data, text.data, text.len) == 0);
 	int dir = same ? -1 : open(options->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	int fd = dir < 0 ? -1 : file_open(dir, NAME, O_WRONLY | O_CREAT);
+	int fd = dir < 0 ? -1 : file_open(dir, DIRECTORY_OPTIONS, O_WRONLY | O_CREAT);
 	const size_t comma = text.len > 0;
 
 	text_put(&text, "\n");
 	if (fd >= 0 &&
 		(text.failed || file_write(fd, text.data + comma, text.len - comma) != 0 ||
 			ftruncate(fd, (off_t)(text.len - comma)) != 0 || fsync(fd) != 0))
-		unlinkat(dir, NAME, 0);
+		unlinkat(dir, DIRECTORY_OPTIONS, 0);
 	text_finish(&text);
 	text_finish(&old);
 	file_close(&fd);

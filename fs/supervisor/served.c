@@ -330,7 +330,10 @@ static bool latest_note(const struct options *options, const struct served *serv
 	const int64_t since_ns = served_since(served->state, options->mountpoint);
 	struct latest *last = &latest[served->match];
 
-	if (since_ns > last->since_ns || !*last->served.state)
+	if (occupant_is_copied(served->state, last->served.state))
+		return true;
+	if (since_ns > last->since_ns || !*last->served.state ||
+		occupant_is_copied(last->served.state, served->state))
 		*last = (struct latest){*served, since_ns};
 	return true;
 }
