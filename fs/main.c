@@ -21,6 +21,7 @@
 #include "fs/supervisor/spawn.h"
 #include "fs/supervisor/supervisor.h"
 #include "fs/supervisor/upgrade.h"
+#include "fs/supervisor/upgrade_check.h"
 #include "fs/system/prober.h"
 #include "fs/system/fuse.h"
 #include "fs/system/message.h"

@@ -35,7 +35,7 @@ daemon_sources = files(
   'supervisor/foreign.c', 'supervisor/hidden.c', 'supervisor/kernel.c', 'supervisor/mount.c',
   'supervisor/mount_options.c', 'supervisor/notify.c', 'supervisor/option_def.c', 'supervisor/options.c', 'supervisor/predecessor.c',
   'supervisor/progress.c', 'supervisor/recall.c', 'supervisor/refuse.c', 'supervisor/restarts.c', 'supervisor/rlimits.c', 'supervisor/served.c', 'supervisor/spawn.c',
-  'supervisor/state_loss.c', 'supervisor/supervisor.c', 'supervisor/upgrade.c',
+  'supervisor/state_loss.c', 'supervisor/supervisor.c', 'supervisor/upgrade.c', 'supervisor/upgrade_check.c',
   'system/caller.c', 'system/clock.c', 'system/descriptors.c', 'system/fuser.c', 'system/inspect.c',
   'system/libfuse.c', 'system/message.c', 'system/mount_id.c',
   'system/mountinfo.c', 'system/patron.c', 'system/proc.c', 'system/process.c', 'system/restart.c', 'system/sample.c',

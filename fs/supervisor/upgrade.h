@@ -53,8 +53,4 @@ bool upgrade_is_placed(const struct upgrade *upgrade);
 /* It is over: who asked is told. `refusal` NULL: it is done. What is still of it is given back. */
 void upgrade_end(struct upgrade *upgrade, const char *refusal);
 
-/* What a program that is tried out does: looks at what is carried over, tests libfuse, reads the log, and changes
- * nothing. The exit code. */
-int upgrade_tried(const struct options *options, int carry);
-
 #endif

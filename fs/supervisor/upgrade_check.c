@@ -1,0 +1,168 @@
+/* See upgrade_check.h. */
+#include "upgrade_check.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/stat.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "core/base/timer.h"
+#include "fs/carry/carry.h"
+#include "fs/cluster/cluster.h"
+#include "fs/engine/trial_load.h"
+#include "fs/log/recovery.h"
+#include "fs/store/state_file.h"
+#include "fs/system/clock.h"
+#include "fs/system/libfuse.h"
+#include "fs/system/message.h"
+#include "fs/system/wire.h"
+
+#define LOAD_S 5   /* of TRY_S, for a cluster's state */
+#define STATUS_S 2 /* of TRY_S, for the running server's status */
+#define LULL_S 4   /* of TRY_S, for a moment in which nobody waits */
+
+/* The lease of --grace 5m. It lasts as long as a loading server keeps a session. */
+#define LONG_TTL_MS 375000
+
+/* Returns false after a message if this program is too old for the mount's cluster. */
+static bool rules_known(const struct options *options, int carry)
+{
+	const struct carry_head *head = carry_head_map(carry);
+
+	if (!head || head->membership.rules <= options->settings.rules)
+		return true;
+	message(LOG_ERR,
+		"the cluster uses version %u of the rules, and this loktfs knows version %u; use a "
+		"newer one",
+		head->membership.rules, options->settings.rules);
+	return false;
+}
+
+/* Returns false after a message if the upgrade would fail a wait for a lock on a file. A script may then go on without it. */
+static bool lockers_survive(const struct options *options, int carry)
+{
+	const struct carry_head *head = carry_head_map(carry);
+	const uint64_t until_ns = deadline_after(clock_mono(), LULL_S * UINT64_C(1000));
+
+	if (!head || (!options->no_resend && wire_resends(head->init, head->init_len)))
+		return true;
+	while (carry_lacks_locker(carry, head)) {
+		if (clock_mono() >= until_ns) {
+			message(LOG_ERR,
+				"a process waits in flock or fcntl, which version 0.1.0 cannot "
+				"hand "
+				"over before Linux 6.9; upgrade again when lokt status shows no "
+				"waiter");
+			return false;
+		}
+		usleep(10000);
+	}
+	return true;
+}
+
+/* Returns the shortest TTL among the leases of this host's guard --grace, TIME_NONE if it has none, or 0 if the status lists no
+ * locks. No holder has an object within it. */
+static uint64_t grace_read(const char *mountpoint)
+{
+	char path[PATH_MAX], *object = NULL;
+	const char *ttl;
+	uint64_t ms = 0;
+	size_t room = 0;
+
+	snprintf(path, sizeof(path), "%s/status.json", mountpoint);
+	for (FILE *file = fopen(path, "re"); file && getdelim(&object, &room, '{', file) > 0;)
+		if (strstr(object, "\"locks\":["))
+			ms = TIME_NONE;
+		else if (strstr(object, ":grace-") && strstr(object, "\"local\":true") &&
+			(ttl = strstr(object, "\"ttl_ms\":")))
+			ms = MIN(ms, strtoull(strchr(ttl, ':') + 1, NULL, 10));
+	return ms;
+}
+
+/* Does that in a process for which nobody waits, since the running server may hang. */
+static uint64_t grace_find(const char *mountpoint)
+{
+	uint64_t ms = 0;
+	int ends[2];
+
+	if (pipe(ends) != 0)
+		return 0;
+	if (fork() == 0) {
+		ms = grace_read(mountpoint);
+		_exit(write(ends[1], &ms, sizeof(ms)) < 0);
+	}
+	const bool answers = poll(&(struct pollfd){ends[0], POLLIN, 0}, 1, STATUS_S * 1000) > 0;
+
+	return answers && read(ends[0], &ms, sizeof(ms)) > 0 ? ms : 0;
+}
+
+/* Returns false after a message unless the state loads well within this TTL. A third of it may have passed since the last
+ * renewal, and guard may know an older deadline still. */
+static bool load_fits(const struct options *options, uint64_t ttl_ms, const char *otherwise)
+{
+	const uint64_t ms = MIN(ttl_ms / 3, LOAD_S * 1000);
+
+	if (trial_load(&options->uplink, &options->settings, ms))
+		return true;
+	message(LOG_ERR, "the cluster's state does not load within %u ms, so %s", (unsigned)ms,
+		otherwise);
+	return false;
+}
+
+/* Returns false after a message if a lock may end while the new server loads. That server renews no lease. A host that can neither
+ * list its locks nor keep its session has nothing to lose, and an upgrade may be what revives it. */
+static bool locks_survive(const struct options *options, int carry)
+{
+	const struct carry_head *head = carry_head_map(carry);
+	const uint64_t ttl_ms = options->uplink.ttl_ms, grace_ms = grace_find(options->mountpoint);
+
+	if (head && head->membership.deadline_ns && !cluster_outlasts_load(&head->membership) &&
+		carry_has_locks(carry, head))
+		return load_fits(options, ttl_ms,
+			"this host would lose its locks under the rules of 0.1.0; upgrade when it "
+			"holds no lock");
+	if (!grace_ms && head && head->membership.deadline_ns > clock_now().boot_ns)
+		return load_fits(options, TIME_NONE,
+			"a job of guard --grace could end; upgrade when lokt status lists the "
+			"locks again");
+	return !grace_ms || grace_ms >= LONG_TTL_MS ||
+		load_fits(options, grace_ms,
+			"a job of guard --grace could end; upgrade when this host runs none with "
+			"less than 5m");
+}
+
+/* Hangs while the disk of a state directory takes no writes, so that the trial is late. The next server would hang in its start,
+ * and lose the session that the running one keeps. */
+static void disk_await(const char *state)
+{
+	int dir = open(state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	if (dir >= 0 && futimens(dir, NULL) == 0)
+		fsync(dir);
+	file_close(&dir);
+}
+
+int upgrade_tried(const struct options *options, int carry)
+{
+	if (!carry_fits(carry)) {
+		message(LOG_ERR,
+			"the running server uses an incompatible memory layout; unmount and mount "
+			"again instead");
+		return EXIT_FAILURE;
+	}
+	if (!libfuse_try(options->fuse))
+		return EXIT_FAILURE;
+	if (options->uplink.cluster)
+		disk_await(options->state);
+	if (options->uplink.cluster ? !rules_known(options, carry) || !uplink_try(&options->uplink)
+				    : !recovery_try(options->state))
+		return EXIT_FAILURE;
+	if (options->uplink.cluster && !locks_survive(options, carry))
+		return EXIT_FAILURE;
+	return lockers_survive(options, carry) ? EXIT_SUCCESS : EXIT_FAILURE;
+}
