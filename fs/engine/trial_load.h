@@ -4,7 +4,8 @@
 
 #include "uplink.h"
 
-/* Returns true if the state was loaded within `ms` milliseconds. */
-bool trial_load(const struct uplink_options *options, const struct settings *settings, uint64_t ms);
+/* Returns true if the state was loaded within `ms` milliseconds. `why` gets an error of etcd, or "" if there was none. */
+bool trial_load(const struct uplink_options *options, const struct settings *settings, uint64_t ms,
+	char why[CLIENT_WHY]);
 
 #endif

@@ -49,6 +49,8 @@ void client_run(struct client *client);
 struct client_health {
 	unsigned members;
 	unsigned healthy; /* how many servers answer without an error, and have a leader */
+	unsigned
+		unreachable; /* how many servers cannot be connected to; a slow handshake does not count */
 	unsigned alarmed; /* how many servers report the alarm NOSPACE or CORRUPT */
 	/* The earliest expiry of a server's or this host's certificate, in ms since 1970; 0 if none is known. */
 	int64_t expires_ms;

@@ -229,6 +229,7 @@ struct client_health client_health(const struct client *client)
 		const int64_t expires_ms = tls_expiry(&member->grpc.transport.tls);
 
 		health.healthy += is_healthy(member);
+		health.unreachable += member->down.result && !member->silences;
 		if (alarms_are_current(member) && !identity_rejects(member))
 			health.alarmed +=
 				member->view.status.no_space || member->view.status.corrupt;

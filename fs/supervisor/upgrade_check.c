@@ -14,6 +14,7 @@
 #include "core/base/timer.h"
 #include "fs/carry/carry.h"
 #include "fs/cluster/cluster.h"
+#include "fs/engine/trial_connect.h"
 #include "fs/engine/trial_load.h"
 #include "fs/log/recovery.h"
 #include "fs/store/state_file.h"
@@ -22,12 +23,23 @@
 #include "fs/system/message.h"
 #include "fs/system/wire.h"
 
-#define LOAD_S 5   /* of TRY_S, for a cluster's state */
-#define STATUS_S 2 /* of TRY_S, for the running server's status */
-#define LULL_S 4   /* of TRY_S, for a moment in which nobody waits */
+#define LOAD_S 5    /* of TRY_S, for a cluster's state */
+#define CONNECT_S 6 /* of TRY_S, or else for a new connection; a dead name server costs 5 s */
+#define STATUS_S 2  /* of TRY_S, for the running server's status */
+#define LULL_S 4    /* of TRY_S, for a moment in which nobody waits */
 
 /* The lease of --grace 5m. It lasts as long as a loading server keeps a session. */
 #define LONG_TTL_MS 375000
+
+/* Up to this session_ttl, a session may have less than CONNECT_S left. */
+#define SHORT_TTL_MS 10000
+
+/* What the status of the running server says. */
+struct running_status {
+	/* The shortest TTL among the leases of this host's guard --grace; TIME_NONE if it has none, or 0 if no locks are listed. */
+	uint64_t grace_ms;
+	bool uses_etcd; /* a member has a leader, and no error */
+};
 
 /* Returns false after a message if this program is too old for the mount's cluster. */
 static bool rules_known(const struct options *options, int carry)
@@ -65,40 +77,44 @@ static bool lockers_survive(const struct options *options, int carry)
 	return true;
 }
 
-/* Returns the shortest TTL among the leases of this host's guard --grace, TIME_NONE if it has none, or 0 if the status lists no
- * locks. No holder has an object within it. */
-static uint64_t grace_read(const char *mountpoint)
+/* Reads the status object by object. No holder and no member of etcd has an object within it. */
+static struct running_status running_read(const char *mountpoint)
 {
+	struct running_status status = {0};
 	char path[PATH_MAX], *object = NULL;
 	const char *ttl;
-	uint64_t ms = 0;
 	size_t room = 0;
 
 	snprintf(path, sizeof(path), "%s/status.json", mountpoint);
-	for (FILE *file = fopen(path, "re"); file && getdelim(&object, &room, '{', file) > 0;)
+	for (FILE *file = fopen(path, "re"); file && getdelim(&object, &room, '{', file) > 0;) {
+		status.uses_etcd |=
+			strstr(object, "\"has_leader\":true") && !strstr(object, "\"error\":");
 		if (strstr(object, "\"locks\":["))
-			ms = TIME_NONE;
+			status.grace_ms = TIME_NONE;
 		else if (strstr(object, ":grace-") && strstr(object, "\"local\":true") &&
 			(ttl = strstr(object, "\"ttl_ms\":")))
-			ms = MIN(ms, strtoull(strchr(ttl, ':') + 1, NULL, 10));
-	return ms;
+			status.grace_ms =
+				MIN(status.grace_ms, strtoull(strchr(ttl, ':') + 1, NULL, 10));
+	}
+	return status;
 }
 
-/* Does that in a process for which nobody waits, since the running server may hang. */
-static uint64_t grace_find(const char *mountpoint)
+/* Does that in a process for which nobody waits, since the running server may hang. All is 0 if it does. */
+static struct running_status running_ask(const char *mountpoint)
 {
-	uint64_t ms = 0;
+	struct running_status status = {0};
 	int ends[2];
 
 	if (pipe(ends) != 0)
-		return 0;
+		return status;
 	if (fork() == 0) {
-		ms = grace_read(mountpoint);
-		_exit(write(ends[1], &ms, sizeof(ms)) < 0);
+		status = running_read(mountpoint);
+		_exit(write(ends[1], &status, sizeof(status)) < 0);
 	}
 	const bool answers = poll(&(struct pollfd){ends[0], POLLIN, 0}, 1, STATUS_S * 1000) > 0;
 
-	return answers && read(ends[0], &ms, sizeof(ms)) > 0 ? ms : 0;
+	return answers && read(ends[0], &status, sizeof(status)) > 0 ? status
+								     : (struct running_status){0};
 }
 
 /* Returns false after a message unless the state loads well within this TTL. A third of it may have passed since the last
@@ -106,34 +122,53 @@ static uint64_t grace_find(const char *mountpoint)
 static bool load_fits(const struct options *options, uint64_t ttl_ms, const char *otherwise)
 {
 	const uint64_t ms = MIN(ttl_ms / 3, LOAD_S * 1000);
+	char why[CLIENT_WHY];
 
-	if (trial_load(&options->uplink, &options->settings, ms))
+	if (trial_load(&options->uplink, &options->settings, ms, why))
 		return true;
-	message(LOG_ERR, "the cluster's state does not load within %u ms, so %s", (unsigned)ms,
-		otherwise);
+	message(LOG_ERR, "the cluster's state does not load within %u ms, so %s%s%s", (unsigned)ms,
+		otherwise, *why ? ". The last error was: " : "", why);
 	return false;
 }
 
-/* Returns false after a message if a lock may end while the new server loads. That server renews no lease. A host that can neither
- * list its locks nor keep its session has nothing to lose, and an upgrade may be what revives it. */
+/* Returns false after a message if only the running server's old connections work. Silence counts only if it would soon end a
+ * hold, as `urgent` says. An outage that also hits the running server is no reason to refuse, even if it has only just begun. */
+static bool connection_works(const struct options *options, bool urgent)
+{
+	char why[CLIENT_WHY];
+	const enum connect_result result =
+		trial_connect(&options->uplink, CONNECT_S * UINT64_C(1000), why);
+
+	if (result == CONNECT_WORKS || (result == CONNECT_SILENT && !urgent) ||
+		!running_ask(options->mountpoint).uses_etcd)
+		return true;
+	message(LOG_ERR,
+		"a new connection to etcd fails, so the upgrade would end this host's holds: %s",
+		why);
+	return false;
+}
+
+/* Returns false after a message if a lock may end while the new server connects and loads. That server renews no lease. A host that
+ * can neither list its locks nor keep its session has nothing to lose, and an upgrade may be what revives it. */
 static bool locks_survive(const struct options *options, int carry)
 {
 	const struct carry_head *head = carry_head_map(carry);
-	const uint64_t ttl_ms = options->uplink.ttl_ms, grace_ms = grace_find(options->mountpoint);
+	const struct running_status running = running_ask(options->mountpoint);
+	const uint64_t ttl_ms = options->uplink.ttl_ms;
+	const bool has_session = head && head->membership.deadline_ns > clock_now().boot_ns;
 
 	if (head && head->membership.deadline_ns && !cluster_outlasts_load(&head->membership) &&
 		carry_has_locks(carry, head))
 		return load_fits(options, ttl_ms,
-			"this host would lose its locks under the rules of 0.1.0; upgrade when it "
-			"holds no lock");
-	if (!grace_ms && head && head->membership.deadline_ns > clock_now().boot_ns)
+			"this host would lose its locks under the rules of 0.1.0; upgrade when it holds no lock");
+	if (!running.grace_ms && has_session)
 		return load_fits(options, TIME_NONE,
-			"a job of guard --grace could end; upgrade when lokt status lists the "
-			"locks again");
-	return !grace_ms || grace_ms >= LONG_TTL_MS ||
-		load_fits(options, grace_ms,
-			"a job of guard --grace could end; upgrade when this host runs none with "
-			"less than 5m");
+			"a job of guard --grace could end; upgrade when lokt status lists the locks again");
+	if (running.grace_ms && running.grace_ms < LONG_TTL_MS)
+		return load_fits(options, running.grace_ms,
+			"a job of guard --grace could end; upgrade when this host runs none with less than 5m");
+	return !has_session || !running.uses_etcd ||
+		connection_works(options, ttl_ms <= SHORT_TTL_MS && carry_has_locks(carry, head));
 }
 
 /* Hangs while the disk of a state directory takes no writes, so that the trial is late. The next server would hang in its start,

@@ -91,14 +91,14 @@ class Mount:
             os.close(pidfd)
 
     def upgrade(self):
-        """Puts the same program behind the open mount. False, with a message: it cannot be. A refusal of a slow load is no failure,
-        and sets `postponed`."""
+        """Puts the same program behind the open mount. False, with a message: it cannot be. A refusal for a slow load or a failed
+        connection is no failure, and sets `postponed`."""
         self.diary.write("server 0 upgrade")
         command = [*self.command, "--upgrade", self.path]
         done = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=self.messages,
                               stderr=subprocess.PIPE, timeout=PATIENCE, check=False)
         os.write(self.messages.fileno(), done.stderr)
-        self.postponed = b"state does not load within" in done.stderr
+        self.postponed = b"state does not load within" in done.stderr or b"a new connection to etcd fails" in done.stderr
         return done.returncode == 0 or self.postponed
 
     def end(self):

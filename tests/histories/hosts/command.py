@@ -84,7 +84,7 @@ def storm(lab: Lab, args: argparse.Namespace) -> bool:
         faults.strike(lab, dice, faults.deal(dice, args.only, args.faults - done.total()), done)
         print(f"{args.faults} faults in {time.monotonic() - begun:.0f} s: "
               + ", ".join(f"{done[kind]} {kind}" for kind in faults.DECK if done[kind])
-              + f"; {lab.etcd.auto_compactions()} auto-compactions", flush=True)
+              + f"; {lab.etcd.auto_compactions()} auto-compactions; {lab.refusals}", flush=True)
         lab.etcd.compare()
         lab.grant()
         workload.finish()

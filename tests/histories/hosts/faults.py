@@ -41,10 +41,13 @@ class Fault:
         with self.claimed:
             getattr(self, self.kind.replace("-", "_"))()
             self.lab.diary.write(f"mended {self.title}")
+            self.lab.refusals.fault_end(self)
 
     def hit(self, *nodes: str) -> list[str]:
         self.title = " ".join([self.kind, *nodes])
         self.lab.diary.write(f"fault {self.title}")
+        if self.kind not in ("upgrade", "new-version"):  # an upgrade excuses no refusal
+            self.lab.refusals.fault_begin(self)
         return list(nodes)
 
     def reserve(self, *nodes: str) -> None:

@@ -17,6 +17,7 @@ from servers import Process, command, mount_start, status, until
 
 from .etcd import MEMBERS, QUOTA, Etcd
 from .network import Network
+from .refusals import Refusals
 
 HOSTS = ["h1", "h2", "h3", "h4", "h5"]
 MNT_DETACH = 2
@@ -67,6 +68,7 @@ class Host(Mount):
         super().__init__(loktfs, directory, f"{options},host={name}", HostDiary(f"{lab.directory}/diary", name), name)
         self.name, self.clocks, self.wall, self.boot = name, directory / "clocks", 0, 0
         self.clocks.touch()
+        self.refusals = lab.refusals
         self.successor = successor  # the daemon to which it is still to be upgraded
         preload = "".join(map(str, Path(lab.build).glob("lokt-fault.so")))  # only jump() needs it
         preload += ":" + os.environ.get("LD_PRELOAD", "")
@@ -123,9 +125,11 @@ class Host(Mount):
         self.successor = None
 
     def replace_server(self) -> bool:
-        """Returns false if the upgrade was refused because the state loads too slowly."""
+        """Returns false if the upgrade was refused because the new server would not reach or load the state in time."""
+        since = time.monotonic()
         if not self.upgrade():
             raise RuntimeError(f"{self.name} cannot upgrade; see its daemon.log")
+        self.refusals.note(self.name, since, self.postponed)
         self.look()
         return not self.postponed
 
@@ -170,6 +174,7 @@ class Lab:
         """`compacts` turns etcd's auto-compaction on. The hosts begin on the daemon `old`, if there is one."""
         self.directory, self.build, self.ttl = directory, build, ttl
         self.diary = Diary(f"{directory}/diary")
+        self.refusals = Refusals()
         self.network = Network(MEMBERS + hosts)
         self.etcd = self.start_etcd(compacts)
         self.hosts: dict[str, Host] = {}
