@@ -130,6 +130,20 @@ groups:
         annotations:
           summary: No run of {{ $labels.name }} has succeeded for 26 hours; run lokt last with that name.
 
+      - record: lokt:limit_used:percent
+        expr: max by (job, instance, limit) (lokt_limit_used_percent or lokt_user_limit_used_percent)
+
+      # For the limits of each user, and of all users together. It fires once for a cluster, and separately for each single host.
+      - alert: LoktLimitFilling
+        expr: >-
+          (lokt:limit_used:percent >= 80 unless on (job, instance) lokt:cluster_host)
+          or max by (lokt_cluster, limit) (
+            lokt:limit_used:percent * on (job, instance) group_left (lokt_cluster) lokt:cluster_host:current) >= 80
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The limit {{ $labels.limit }} is nearly reached, and then requests fail; run lokt doctor.
+
       # These fire once for a cluster. The median leaves out hosts that are cut off.
       - alert: LoktEtcdMemberDown
         expr: quantile by (lokt_cluster) (0.5, lokt_etcd_members - lokt_etcd_members_healthy) > 0

@@ -61,6 +61,9 @@ END
 echo node_textfile_scrape_error 1 >samples/unreadable
 echo node_textfile_scrape_error 0 >samples/removed
 
+# One user has nearly reached a limit.
+cat samples/sok - >samples/heavy <<<'lokt_user_limit_used_percent{limit="max_files",uid="1000"} 90'
+
 cat >stories <<'END'
 a=more b=more c=more s=sok +25
 
@@ -111,6 +114,13 @@ a=ok b=ok ab~quota=100x30 ab~used=59x30
 a=ok b=ok ab~quota=100x30 ab~used=61x30 LoktEtcdFilling
 a=ok b=ok ab~alarmed=0x29;1 LoktEtcdAlarm
 a=more b=more c=more ab~expiry=1200000x30 LoktCertificateExpires
+
+# A limit counts from 80 %, as in lokt doctor. A short peak does not count, nor does a host that is cut off.
+a=ok b=ok s=sok abs~max_files=79x30
+a=ok b=ok s=sok abs~max_files=80x30 LoktLimitFilling LoktLimitFilling@s
+s=heavy t=heavy LoktLimitFilling@s LoktLimitFilling@t
+s=sok s~max_files=0x22;100x7
+a=ok b=cut b~max_files=99x30 LoktNotServing@b
 END
 python3 "$lib_tree/tests/harness/alert_stories.py" "$rules" samples <stories >stories.json || fail "the stories are invalid"
 promtool test rules stories.json >said 2>&1 || fail "$(<said)"
