@@ -94,6 +94,8 @@ struct member {
 		struct grpc grpc;
 		/* When to open the second connection, or to give it up; 0 if not planned. */
 		uint64_t due_ns;
+		/* Why the second connection was refused; cleared once one succeeds, or the first one closes. */
+		struct failure refusal;
 	} renewal;
 };
 
@@ -212,7 +214,7 @@ bool identity_needs_next_address(const struct member *member);
 void identity_write(const struct member *member, struct text *text);
 
 /* renewal.c: Keeps the expiry dates of the certificates current, by a handshake on a second socket from time to time.
- * `event` is true if epoll has reported that socket. */
+ * Records a refusal in member::renewal.refusal. `event` is true if epoll has reported that socket. */
 void renewal_run(struct member *member, bool event);
 
 /* Closes the socket that checks for renewed certificates. The next renewal_run() plans another check. */

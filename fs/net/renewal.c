@@ -10,14 +10,17 @@
 #define SOON_MS (30LL * 24 * 3600 * 1000) /* before an expiry; `lokt doctor` warns later */
 #define OFTEN_NS (60000 * MS)             /* between two handshakes from then on */
 #define SELDOM_NS (3600000 * MS)          /* and until then */
+#define RETRY_NS (10000 * MS)             /* after a refusal */
 #define HANDSHAKE_NS (10000 * MS)
 
 static void renewal_plan(struct member *member)
 {
 	const int64_t left_ms = tls_expiry(&member->grpc.transport.tls) - time(NULL) * 1000LL;
+	uint64_t wait_ns = left_ms < SOON_MS ? OFTEN_NS : SELDOM_NS;
 
-	member->renewal.due_ns =
-		member->client->now_ns + client_jitter(left_ms < SOON_MS ? OFTEN_NS : SELDOM_NS);
+	if (member->renewal.refusal.result)
+		wait_ns = RETRY_NS;
+	member->renewal.due_ns = member->client->now_ns + client_jitter(wait_ns);
 }
 
 static void renewal_begin(struct member *member)
@@ -53,6 +56,9 @@ void renewal_run(struct member *member, bool event)
 	if (grpc->ready) {
 		tls->member = grpc->transport.tls.member;
 		tls->own = grpc->transport.tls.own;
+		member->renewal.refusal.result = ETCD_OK;
+	} else if (grpc->session && grpc->transport.failure.result == ETCD_REFUSED) {
+		member->renewal.refusal = grpc->transport.failure;
 	}
 	const bool due = member->renewal.due_ns && member->renewal.due_ns <= member->client->now_ns;
 

@@ -198,6 +198,8 @@ static void member_write(const struct member *member, struct text *text)
 {
 	const struct tls *tls = &member->grpc.transport.tls;
 	const struct failure failure = trouble_find(member);
+	const struct failure *refusal =
+		failure.result == ETCD_REFUSED ? &failure : &member->renewal.refusal;
 
 	text_element(text);
 	text_put(text, "{");
@@ -205,6 +207,8 @@ static void member_write(const struct member *member, struct text *text)
 	peer_write(member, text);
 	if (failure.result)
 		text_key_string(text, "error", member_blame(member, &failure).why);
+	if (refusal->result)
+		text_key_string(text, "reconnect_error", member_blame(member, refusal).why);
 	if (member->view.seen_ns)
 		status_write(member, text);
 	if (dates_are_current(member))

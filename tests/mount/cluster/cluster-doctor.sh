@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: checked
-# Tests lokt doctor on realistic etcd setups: with a learner member, with the keys of an old Lokt cluster, and with an
-# etcd user that may access only lokt/.
+# Tests lokt doctor on realistic etcd setups: with a learner member, with the keys of an old Lokt cluster, with an
+# etcd user that may access only lokt/, with a wrong password, and with a member that is gone.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 
@@ -38,4 +38,14 @@ admin auth enable
 host_start b user=lokt:hush,compact=no
 wait_until 5 doctor_is_content || fail "doctor says: $(<"$T/said")"
 refute "the password is printed" grep hush "$T/said" "$M/status.json" "$T/daemon.log"
+
+admin --user root:secret user passwd lokt --interactive=false <<<changed
+doctor_awaited "correct the errors above"
+check "doctor names the cause" grep "password is wrong" "$T/said"
+refute "doctor advises bringing members back" grep "members back" "$T/said"
+refute "doctor takes the member for gone" grep "correct etcd=" "$T/said"
+
+etcd_kill 0
+doctor_awaited "if that member is gone for good, correct etcd="
+check "doctor advises bringing members back" grep "members back" "$T/said"
 lokt_stop

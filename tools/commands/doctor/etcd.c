@@ -26,6 +26,19 @@ static bool version_is_old(const char *version)
 		(major < 3 || (major == 3 && minor < 4));
 }
 
+/* Returns true if the member's present error is a refusal, such as a wrong password, CA or certificate. */
+static bool member_refuses(const cJSON *member)
+{
+	const char *refusal = json_text(member, "reconnect_error");
+
+	return *refusal && json_is(member, "error", refusal);
+}
+
+static bool member_is_gone(const cJSON *member)
+{
+	return !json_true(member, "reachable") && !member_refuses(member);
+}
+
 /* A member that fails or is silent gets an "error". Without one, the first call to it is still on its way. */
 static void answer_check(struct doctor *doctor, const cJSON *member)
 {
@@ -35,7 +48,10 @@ static void answer_check(struct doctor *doctor, const cJSON *member)
 		doctor_add(doctor, LEVEL_NOTE, "etcd", "run etcdctl member promote",
 			"%s is a learner, and does not count for the quorum", address);
 	else if (*json_text(member, "error"))
-		doctor_add(doctor, LEVEL_WARN, "etcd", "", "%s", json_text(member, "error"));
+		doctor_add(doctor, LEVEL_WARN, "etcd",
+			member_is_gone(member) ? "if that member is gone for good, correct etcd="
+					       : "",
+			"%s", json_text(member, "error"));
 	else if (json_true(member, "status_denied"))
 		doctor_add(doctor, LEVEL_OK, "etcd", "",
 			"%s answers, but shows its version and size only to root", address);
@@ -52,8 +68,13 @@ static void answer_check(struct doctor *doctor, const cJSON *member)
 static void member_check(struct doctor *doctor, const cJSON *member)
 {
 	const char *address = json_text(member, "address");
+	const char *refusal = json_text(member, "reconnect_error");
 
 	answer_check(doctor, member);
+	if (*refusal && !member_refuses(member))
+		doctor_add(doctor, LEVEL_WARN, "certificate",
+			"correct that before a reconnect kills this host's jobs",
+			"the next connection will fail: %s", refusal);
 	json_each(stranger, member, "stranger_addresses")
 		doctor_add(doctor, LEVEL_WARN, "etcd",
 			"correct DNS, or stop that member and add it to its cluster again",
@@ -71,7 +92,8 @@ static void member_check(struct doctor *doctor, const cJSON *member)
 /* etcd= need not list every member, so a leader proves the quorum, and a count does not. */
 static void members_check(struct doctor *doctor, const cJSON *cluster)
 {
-	int count = 0, reached = 0;
+	int count = 0, reached = 0, refusing = 0, gone = 0;
+	const char *advice = "bring the other members back";
 	bool led = false;
 
 	json_each(member, cluster, "members") {
@@ -79,6 +101,8 @@ static void members_check(struct doctor *doctor, const cJSON *cluster)
 		if (json_true(member, "learner") && !json_true(member, "stranger"))
 			continue;
 		count++;
+		refusing += member_refuses(member);
+		gone += member_is_gone(member);
 		if (!json_true(member, "reachable") || json_true(member, "stranger"))
 			continue;
 		reached++;
@@ -86,15 +110,17 @@ static void members_check(struct doctor *doctor, const cJSON *cluster)
 			? json_true(member, "has_leader")
 			: json_is(cluster, "state", "serving");
 	}
+	if (refusing > gone)
+		advice = "correct the errors above";
+	else if (!led)
+		advice = "bring a majority of the members back; "
+			 "if they are lost for good, see FAILURES in lokt-cluster(7)";
 	if (!led)
-		doctor_add(doctor, LEVEL_FAIL, "quorum",
-			"bring a majority of the members back; "
-			"if they are lost for good, see FAILURES in lokt-cluster(7)",
+		doctor_add(doctor, LEVEL_FAIL, "quorum", advice,
 			"no leader is known; %d of %d members are reachable", reached, count);
 	else if (reached - 1 <= count / 2)
 		doctor_add(doctor, LEVEL_WARN, "quorum",
-			count < 3 ? "run three or five members, and give each as etcd="
-				  : "bring the other members back",
+			count < 3 ? "run three or five members, and give each as etcd=" : advice,
 			"%d of %d members are reachable; one failure can end all holds", reached,
 			count);
 	else
