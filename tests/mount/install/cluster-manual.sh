@@ -4,26 +4,9 @@
 # host, the unit, a shared etcd, a long job through an outage, a restore, another password, and the loss of two members.
 # The members differ only in their loopback address.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
-. "$lib_tree/tests/harness/guest-lib.sh" || exit 1
+. "$lib_tree/tests/harness/cluster-page-lib.sh" || exit 1
 
-need etcd etcdctl openssl meson jq
-guest_make
-check "meson install" env DESTDIR="$G" meson install -C "$LOKT_BUILD" --no-rebuild
-
-# block TEXT: prints the block of code that has this text, as the reader sees it.
-block() {
-	"$MANUAL" block lokt-cluster.7 "$1" || fail "the page has not exactly one block with '$1'" >&2
-}
-
-# admin CODE: runs it in the administrator's directory, with the variables that earlier code has exported.
-admin() {
-	inside bash -ec 'cd /root/setup; . ./exported; eval "$0"; export -p >exported' "$1"
-}
-
-# follow TEXT [SED-SCRIPT]: the block with this text succeeds.
-follow() {
-	check "the block with '$1'" admin "$(block "$1" | sed "${2-}")"
-}
+page_guest_make
 
 # state_is MOUNT STATE
 state_is() {
@@ -37,9 +20,8 @@ own() {
 
 brief='s/cluster=prod/&,session_ttl=3s/'
 printf '127.0.0.%s\n' '1 localhost e1' '2 e2' '3 e3' | install -m 644 /dev/stdin "$G/etc/hosts"
-echo export ETCDCTL_{DIAL,COMMAND}_TIMEOUT=1m | install -D /dev/stdin "$G/root/setup/exported" # for a busy machine
-for n in 1 2 3; do # as Debian's unit
-	guest_unit e$n.service '[Service]' Type=notify User=etcd EnvironmentFile=/etc/default/%p "ExecStart=etcd"
+for n in 1 2 3; do
+	member_unit e$n
 	block ETCD_NAME | sed "$(own $n)" >"$G/etc/default/e$n"
 done
 guest_boot || skip "systemd-nspawn cannot boot here: $(tail -n 1 "$T/daemon.log")"
@@ -57,10 +39,7 @@ check "the trial ends" admin 'lokt unmount -f /srv/one/trial; lokt unmount -f /s
 
 # ---- etcd ----
 follow 'openssl req'
-check "what the package does" admin 'id etcd || useradd -r etcd; rm -rf /var/lib/etcd; install -d -o etcd /var/lib/etcd'
-follow 'install -o etcd'
-check "the members start" inside systemctl restart e1 e2 e3
-follow 'auth enable'
+members_start
 refute "etcd without a user" admin 'env -u ETCDCTL_USER etcdctl get lokt/'
 
 # ---- a single host becomes the first host ----
