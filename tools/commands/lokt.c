@@ -130,7 +130,7 @@ static void overview_print(FILE *stream)
 	}
 	fputs("\n"
 	      "lokt COMMAND --help explains a command, with an example.\n"
-	      "man lokt-guide has recipes, task by task.\n"
+	      "man lokt-guide has recipes, task by task. man lokt-problems lists symptoms.\n"
 	      "Locks are also files: see README in the mount, or man 5 lokt.\n"
 	      "Exit: 0 done, 1 error, 2 held, frozen or timed out, 3 not found, 4 not yours,\n"
 	      "64 usage. guard exits with its command's code, or 128+n if signal n killed it.\n",
