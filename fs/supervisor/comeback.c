@@ -31,7 +31,8 @@ static bool is_left(
 	const bool recalls = facts->choice == STATE_BY_SEARCH && !facts->cluster;
 	const char *cluster = recalls ? facts->latest.cluster : facts->cluster;
 
-	/* The daemon reports this at its start, so a search does not. state_loss.h covers a single host. */
+	/* The same directory is another service only if it was emptied. The daemon warns of that at its start, so a search
+	 * does not. For a single host, state_loss_check() has the warning. */
 	if (both_are(state, last->path))
 		return last->empty && last->cluster && !cluster && facts->choice != STATE_BY_SEARCH;
 	return facts->choice != STATE_BY_USER && !both_are(cluster, last->cluster);
