@@ -135,7 +135,9 @@ bool note_end_read(int dir, struct chain_head *head)
 {
 	const struct line line = line_read(dir, NOTE_END);
 
-	*head = line.unreadable ? (struct chain_head){0} : end_said(&line);
+	*head = (struct chain_head){0};
+	if (!line.unreadable)
+		*head = end_said(&line);
 	return !line.unreadable;
 }
 
