@@ -89,7 +89,7 @@ static void missed_reply(struct audit *audit, fuse_req_t req, size_t size)
 	read_note(file, file->expected + part);
 	file->bridged -= part;
 	file->skipped -= part; /* its bytes count as read, and the log does not have them */
-	file->within = part < left;
+	file->within = rest[part - 1] != '\n';
 	fuse_reply_buf(req, rest, part);
 	audit->missed_at += part;
 	if (part == left) {
