@@ -1,8 +1,10 @@
 /* See trial_connect.h. */
 #include "trial_connect.h"
 
+#include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "core/base/timer.h"
 #include "fs/system/clock.h"
@@ -11,33 +13,51 @@
 #define RETRY_MS 250
 
 struct connect_trial {
+	const struct uplink_options *options;
+	const struct member *own;
 	enum connect_result result;
 	char *why;
 };
 
-/* Keeps the first refusal, which says more than a member that is down. */
+/* The value of the key "id" begins with the cluster's id. */
+static bool shows_own_cluster(const struct etcd_reply *reply, const struct member *own)
+{
+	char id[17];
+
+	snprintf(id, sizeof(id), "%016" PRIx64, own->cluster);
+	return reply->len >= strlen(id) &&
+		(!own->cluster || memcmp(reply->value, id, strlen(id)) == 0) &&
+		(!own->etcd || !reply->etcd_id || reply->etcd_id == own->etcd);
+}
+
+/* Keeps the first definite error, which says more than a member that is down. */
 static void connect_reply_take(void *context, const struct etcd_reply *reply)
 {
 	struct connect_trial *trial = context;
 
-	if (reply->result == ETCD_OK && reply->version > 0)
+	if (reply->result == ETCD_OK && shows_own_cluster(reply, trial->own))
 		trial->result = CONNECT_WORKS;
 	if (reply->result == ETCD_MOVING || trial->result != CONNECT_SILENT)
 		return;
-	if (reply->result == ETCD_OK || reply->result == ETCD_REFUSED)
+	if (reply->result == ETCD_OK) {
+		trial->result = CONNECT_ASTRAY;
+		snprintf(trial->why, CLIENT_WHY,
+			"%s leads to another etcd than this host uses; check DNS",
+			trial->options->client.etcd[reply->member]);
+		return;
+	}
+	if (reply->result == ETCD_REFUSED)
 		trial->result = CONNECT_FAILS;
-	snprintf(trial->why, CLIENT_WHY, "%s",
-		reply->result == ETCD_OK ? "it reaches an etcd without this cluster; check DNS"
-					 : reply->why);
+	snprintf(trial->why, CLIENT_WHY, "%s", reply->why);
 }
 
-enum connect_result trial_connect(
-	const struct uplink_options *options, uint64_t ms, char why[CLIENT_WHY])
+enum connect_result trial_connect(const struct uplink_options *options, const struct member *own,
+	uint64_t ms, char why[CLIENT_WHY])
 {
 	const uint64_t until_ns = deadline_after(clock_mono(), ms);
 	char key[CLUSTER_NAME_MAX + sizeof("lokt//id")];
 	struct etcd_call call = {.kind = ETCD_GET, .key = key};
-	struct connect_trial trial = {CONNECT_SILENT, why};
+	struct connect_trial trial = {options, own, CONNECT_SILENT, why};
 	struct client *client = client_create(&options->client, connect_reply_take, &trial, why);
 	uint64_t retry_ns = 0;
 
@@ -45,7 +65,7 @@ enum connect_result trial_connect(
 		return CONNECT_FAILS;
 	snprintf(key, sizeof(key), "lokt/%s/id", options->cluster);
 	snprintf(why, CLIENT_WHY, "etcd does not answer in time; check DNS and etcd's load");
-	client_recall(client, 0);
+	client_recall(client, 0); /* with the known id, another etcd would look like an outage */
 	while (trial.result != CONNECT_WORKS && clock_mono() < until_ns) {
 		if (clock_mono() >= retry_ns) {
 			for (call.member = 0; call.member < options->client.members; call.member++)

@@ -13,7 +13,6 @@
 struct trial {
 	struct client *client;
 	struct cluster *cluster;
-	char *why;
 };
 
 static struct now now_read(void *trial)
@@ -28,13 +27,9 @@ static void call_send(void *trial, const struct etcd_call *call)
 		client_call(((struct trial *)trial)->client, call);
 }
 
-static void reply_take(void *context, const struct etcd_reply *reply)
+static void reply_take(void *trial, const struct etcd_reply *reply)
 {
-	struct trial *trial = context;
-
-	if (reply->result == ETCD_REFUSED || (reply->result == ETCD_UNAVAILABLE && !*trial->why))
-		snprintf(trial->why, CLIENT_WHY, "%s", reply->why);
-	cluster_receive(trial->cluster, reply);
+	cluster_receive(((struct trial *)trial)->cluster, reply);
 }
 
 static void ignore(void *trial)
@@ -47,11 +42,10 @@ static void say_ignore(void *trial, int priority, const char *text)
 	(void)trial, (void)priority, (void)text;
 }
 
-bool trial_load(const struct uplink_options *options, const struct settings *settings, uint64_t ms,
-	char why[CLIENT_WHY])
+bool trial_load(const struct uplink_options *options, const struct settings *settings, uint64_t ms)
 {
 	const uint64_t until_ns = deadline_after(clock_mono(), ms);
-	struct trial trial = {.why = why};
+	struct trial trial = {0};
 	const struct cluster_ops ops = {now_read, call_send, .reloaded = ignore, .remember = ignore,
 		.say = say_ignore, .context = &trial};
 	/* With this audit log the host lacks no line, like the running server. */
@@ -60,9 +54,9 @@ bool trial_load(const struct uplink_options *options, const struct settings *set
 		.settings = *settings,
 		.logged.seq = UINT64_MAX};
 	struct membership membership = {0};
+	char why[CLIENT_WHY];
 	bool loaded = false;
 
-	*why = '\0';
 	snprintf(config.name, sizeof(config.name), "%s", options->cluster);
 	if (!(trial.client = client_create(&options->client, reply_take, &trial, why)))
 		return false;

@@ -4,8 +4,7 @@
 
 #include "uplink.h"
 
-/* Returns true if the state was loaded within `ms` milliseconds. `why` gets an error of etcd, or "" if there was none. */
-bool trial_load(const struct uplink_options *options, const struct settings *settings, uint64_t ms,
-	char why[CLIENT_WHY]);
+/* Returns true if the state was loaded within `ms` milliseconds. */
+bool trial_load(const struct uplink_options *options, const struct settings *settings, uint64_t ms);
 
 #endif

@@ -94,7 +94,7 @@ struct member {
 		struct grpc grpc;
 		/* When to open the second connection, or to give it up; 0 if not planned. */
 		uint64_t due_ns;
-		/* Why the second connection was refused; cleared once one succeeds, or the first one closes. */
+		/* Why the second connection was refused; cleared once such a connection succeeds, or the main one closes. */
 		struct failure refusal;
 	} renewal;
 };

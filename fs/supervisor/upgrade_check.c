@@ -24,7 +24,8 @@
 #include "fs/system/wire.h"
 
 #define LOAD_S 5    /* of TRY_S, for a cluster's state */
-#define CONNECT_S 6 /* of TRY_S, or else for a new connection; a dead name server costs 5 s */
+#define CONNECT_S 6 /* of TRY_S, for a new connection; a dead name server costs 5 s */
+#define GLANCE_S 2  /* in place of CONNECT_S, if a load follows */
 #define STATUS_S 2  /* of TRY_S, for the running server's status */
 #define LULL_S 4    /* of TRY_S, for a moment in which nobody waits */
 
@@ -39,6 +40,7 @@ struct running_status {
 	/* The shortest TTL among the leases of this host's guard --grace; TIME_NONE if it has none, or 0 if no locks are listed. */
 	uint64_t grace_ms;
 	bool uses_etcd; /* a member has a leader, and no error */
+	bool serves;    /* the host's commits succeed */
 };
 
 /* Returns false after a message if this program is too old for the mount's cluster. */
@@ -77,7 +79,7 @@ static bool lockers_survive(const struct options *options, int carry)
 	return true;
 }
 
-/* Reads the status object by object. No holder and no member of etcd has an object within it. */
+/* Reads the status object by object. The objects of holders and of members contain no nested object. */
 static struct running_status running_read(const char *mountpoint)
 {
 	struct running_status status = {0};
@@ -89,6 +91,7 @@ static struct running_status running_read(const char *mountpoint)
 	for (FILE *file = fopen(path, "re"); file && getdelim(&object, &room, '{', file) > 0;) {
 		status.uses_etcd |=
 			strstr(object, "\"has_leader\":true") && !strstr(object, "\"error\":");
+		status.serves |= strstr(object, "\"state\":\"serving\"") != NULL;
 		if (strstr(object, "\"locks\":["))
 			status.grace_ms = TIME_NONE;
 		else if (strstr(object, ":grace-") && strstr(object, "\"local\":true") &&
@@ -99,7 +102,7 @@ static struct running_status running_read(const char *mountpoint)
 	return status;
 }
 
-/* Does that in a process for which nobody waits, since the running server may hang. All is 0 if it does. */
+/* Calls running_read() in a child, since the running server may hang. Returns zeros after a timeout. */
 static struct running_status running_ask(const char *mountpoint)
 {
 	struct running_status status = {0};
@@ -122,28 +125,36 @@ static struct running_status running_ask(const char *mountpoint)
 static bool load_fits(const struct options *options, uint64_t ttl_ms, const char *otherwise)
 {
 	const uint64_t ms = MIN(ttl_ms / 3, LOAD_S * 1000);
-	char why[CLIENT_WHY];
 
-	if (trial_load(&options->uplink, &options->settings, ms, why))
+	if (trial_load(&options->uplink, &options->settings, ms))
 		return true;
-	message(LOG_ERR, "the cluster's state does not load within %u ms, so %s%s%s", (unsigned)ms,
-		otherwise, *why ? ". The last error was: " : "", why);
+	message(LOG_ERR, "the cluster's state does not load within %u ms, so %s", (unsigned)ms,
+		otherwise);
 	return false;
 }
 
-/* Returns false after a message if only the running server's old connections work. Silence counts only if it would soon end a
- * hold, as `urgent` says. An outage that also hits the running server is no reason to refuse, even if it has only just begun. */
-static bool connection_works(const struct options *options, bool urgent)
+/* Returns false after a message if only the running server's old connections work. A timeout counts only if `urgent` is true.
+ * An outage that also hits the running server is no reason to refuse, even if it has only just begun. */
+static bool connection_works(const struct options *options, unsigned seconds, bool urgent)
 {
+	int dir = open(options->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	struct member own;
 	char why[CLIENT_WHY];
-	const enum connect_result result =
-		trial_connect(&options->uplink, CONNECT_S * UINT64_C(1000), why);
 
-	if (result == CONNECT_WORKS || (result == CONNECT_SILENT && !urgent) ||
-		!running_ask(options->mountpoint).uses_etcd)
+	if (member_read(dir, &own) != 0)
+		own = (struct member){0};
+	file_close(&dir);
+	const enum connect_result result =
+		trial_connect(&options->uplink, &own, seconds * UINT64_C(1000), why);
+
+	if (result == CONNECT_WORKS || (result == CONNECT_SILENT && !urgent))
+		return true;
+	const struct running_status running = running_ask(options->mountpoint);
+
+	if (!running.uses_etcd || (result == CONNECT_ASTRAY && !running.serves))
 		return true;
 	message(LOG_ERR,
-		"a new connection to etcd fails, so the upgrade would end this host's holds: %s",
+		"a new connection to etcd fails, so the upgrade would end this host's session: %s",
 		why);
 	return false;
 }
@@ -154,21 +165,25 @@ static bool locks_survive(const struct options *options, int carry)
 {
 	const struct carry_head *head = carry_head_map(carry);
 	const struct running_status running = running_ask(options->mountpoint);
-	const uint64_t ttl_ms = options->uplink.ttl_ms;
 	const bool has_session = head && head->membership.deadline_ns > clock_now().boot_ns;
+	const bool has_holds = head && head->membership.deadline_ns && carry_has_locks(carry, head);
+	uint64_t ttl_ms = options->uplink.ttl_ms;
+	const char *risk = NULL; /* of a slow load */
 
-	if (head && head->membership.deadline_ns && !cluster_outlasts_load(&head->membership) &&
-		carry_has_locks(carry, head))
-		return load_fits(options, ttl_ms,
-			"this host would lose its locks under the rules of 0.1.0; upgrade when it holds no lock");
-	if (!running.grace_ms && has_session)
-		return load_fits(options, TIME_NONE,
-			"a job of guard --grace could end; upgrade when lokt status lists the locks again");
-	if (running.grace_ms && running.grace_ms < LONG_TTL_MS)
-		return load_fits(options, running.grace_ms,
-			"a job of guard --grace could end; upgrade when this host runs none with less than 5m");
-	return !has_session || !running.uses_etcd ||
-		connection_works(options, ttl_ms <= SHORT_TTL_MS && carry_has_locks(carry, head));
+	if (has_holds && !cluster_outlasts_load(&head->membership)) {
+		risk = "this host would lose its locks under the rules of 0.1.0; upgrade when it holds no lock";
+	} else if (!running.grace_ms && has_session) {
+		ttl_ms = TIME_NONE;
+		risk = "a job of guard --grace could end; upgrade when lokt status lists the locks again";
+	} else if (running.grace_ms && running.grace_ms < LONG_TTL_MS) {
+		ttl_ms = running.grace_ms;
+		risk = "a job of guard --grace could end; upgrade when this host runs none with less than 5m";
+	}
+	if (has_session && running.uses_etcd &&
+		!connection_works(options, risk ? GLANCE_S : CONNECT_S,
+			!risk && has_holds && ttl_ms <= SHORT_TTL_MS))
+		return false;
+	return !risk || load_fits(options, ttl_ms, risk);
 }
 
 /* Hangs while the disk of a state directory takes no writes, so that the trial is late. The next server would hang in its start,

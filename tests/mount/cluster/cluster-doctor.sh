@@ -46,6 +46,6 @@ refute "doctor advises bringing members back" grep "members back" "$T/said"
 refute "doctor takes the member for gone" grep "correct etcd=" "$T/said"
 
 etcd_kill 0
-doctor_awaited "if that member is gone for good, correct etcd="
+doctor_awaited "if that member is gone for good, mount again without its name in etcd="
 check "doctor advises bringing members back" grep "members back" "$T/said"
 lokt_stop

@@ -52,13 +52,28 @@ hold holder job
 echo next >password
 refused 'password is wrong'
 code 0 lock other 1m --owner me:grace-0123456789 # as guard --grace takes it, which makes the upgrade try a whole load
-refused 'password is wrong'
+refused 'a new connection to etcd fails'
+told 'password is wrong'
 code 0 unlock other --owner me:grace-0123456789
 echo old >password
 
 echo 127.0.0.1 localhost >hosts
 refused 'does not resolve'
 echo 127.0.0.1 localhost member >hosts
+
+# The name leads to another etcd, which has a cluster of the same name.
+port=${ports%% *} peer=$(etcd_port)
+"${ETCD:-etcd}" --data-dir other.etcd --{listen,advertise}-client-urls="http://127.0.0.2:$port" \
+	--listen-peer-urls "http://127.0.0.2:$peer" >other.log 2>&1 &
+other=$!
+wait_until 20 grep 'ready to serve' other.log || fail "the other etcd does not start"
+ETCD_OPTIONS=etcd=127.0.0.2:$port host_start staging
+lokt_stop
+at a
+echo 127.0.0.2 member >hosts
+refused 'leads to another etcd'
+echo 127.0.0.1 localhost member >hosts
+die KILL $other
 
 for verdict in 'reject with tcp reset' drop; do
 	check "a firewall" nft "table ip test { chain in { type filter hook input priority 0;

@@ -49,8 +49,9 @@ static void answer_check(struct doctor *doctor, const cJSON *member)
 			"%s is a learner, and does not count for the quorum", address);
 	else if (*json_text(member, "error"))
 		doctor_add(doctor, LEVEL_WARN, "etcd",
-			member_is_gone(member) ? "if that member is gone for good, correct etcd="
-					       : "",
+			member_is_gone(member)
+				? "if that member is gone for good, mount again without its name in etcd="
+				: "",
 			"%s", json_text(member, "error"));
 	else if (json_true(member, "status_denied"))
 		doctor_add(doctor, LEVEL_OK, "etcd", "",
