@@ -9,7 +9,7 @@
 #include "declared_watch.h"
 
 /* What a change refers to in the current state. NULL: it does not exist. */
-struct sight {
+struct change_targets {
 	struct node *node, *folder, *to;
 	struct dentry *at, *over;
 };
@@ -21,17 +21,18 @@ static struct node *folder_find(const struct engine *engine, const struct locati
 	return node && node->type == NODE_FOLDER && !node_is_nameless(node) ? node : NULL;
 }
 
-static struct sight sight_of(const struct engine *engine, const struct change *change)
+static struct change_targets change_targets_of(
+	const struct engine *engine, const struct change *change)
 {
-	struct sight sight = {.node = node_find(engine, change->node),
+	struct change_targets targets = {.node = node_find(engine, change->node),
 		.folder = folder_find(engine, &change->at),
 		.to = folder_find(engine, &change->to)};
 
-	if (sight.folder)
-		sight.at = entry_find(sight.folder, change->at.name);
-	if (sight.to)
-		sight.over = entry_find(sight.to, change->to.name);
-	return sight;
+	if (targets.folder)
+		targets.at = entry_find(targets.folder, change->at.name);
+	if (targets.to)
+		targets.over = entry_find(targets.to, change->to.name);
+	return targets;
 }
 
 static bool name_ok(const char *name)
@@ -57,28 +58,28 @@ static enum err free_check(
 	return taken ? ERR_EXISTS : OK;
 }
 
-static enum err create_check(const struct sight *sight, const struct change *change)
+static enum err create_check(const struct change_targets *targets, const struct change *change)
 {
-	if (sight->node)
+	if (targets->node)
 		return ERR_INVALID;
 	if (change->open && !change->at.folder) /* an open file without a name, from a checkpoint */
 		return OK;
-	return free_check(sight->folder, &change->at, sight->at);
+	return free_check(targets->folder, &change->at, targets->at);
 }
 
-static enum err link_check(const struct sight *sight, const struct change *change)
+static enum err link_check(const struct change_targets *targets, const struct change *change)
 {
-	const enum err err = free_check(sight->folder, &change->at, sight->at);
+	const enum err err = free_check(targets->folder, &change->at, targets->at);
 
 	if (err != OK)
 		return err;
-	if (!sight->node || node_is_nameless(sight->node))
+	if (!targets->node || node_is_nameless(targets->node))
 		return ERR_ABSENT;
-	if (sight->node->type == NODE_FOLDER)
+	if (targets->node->type == NODE_FOLDER)
 		return ERR_PERMISSION;
-	const struct dentry *name = container_of(sight->node->names.next, struct dentry, same);
+	const struct dentry *name = container_of(targets->node->names.next, struct dentry, same);
 
-	return node_root(name->folder) == node_root(sight->folder) ? OK : ERR_CROSSING;
+	return node_root(name->folder) == node_root(targets->folder) ? OK : ERR_CROSSING;
 }
 
 /* Checks whether unlink(2) may remove a file, or rmdir(2) a folder. */
@@ -93,41 +94,42 @@ static enum err remove_check(const struct dentry *entry, enum node_type type)
 	return entry->node->entries.root ? ERR_NOT_EMPTY : OK;
 }
 
-static enum err exchange_check(const struct sight *sight)
+static enum err exchange_check(const struct change_targets *targets)
 {
-	if (!sight->over)
+	if (!targets->over)
 		return ERR_ABSENT;
-	return lies_in(sight->folder, sight->over->node) ? ERR_INVALID : OK;
+	return lies_in(targets->folder, targets->over->node) ? ERR_INVALID : OK;
 }
 
-static enum err rename_check(const struct sight *sight, const struct change *change)
+static enum err rename_check(const struct change_targets *targets, const struct change *change)
 {
-	if (!sight->at || !sight->to)
+	if (!targets->at || !targets->to)
 		return ERR_ABSENT;
-	if (!name_ok(change->to.name) || lies_in(sight->to, sight->at->node))
+	if (!name_ok(change->to.name) || lies_in(targets->to, targets->at->node))
 		return ERR_INVALID;
-	if (node_root(sight->folder) != node_root(sight->to))
+	if (node_root(targets->folder) != node_root(targets->to))
 		return ERR_CROSSING;
 	if (change->exchange)
-		return exchange_check(sight);
-	if (!sight->over)
+		return exchange_check(targets);
+	if (!targets->over)
 		return OK;
-	return change->keep ? ERR_EXISTS : remove_check(sight->over, sight->at->node->type);
+	return change->keep ? ERR_EXISTS : remove_check(targets->over, targets->at->node->type);
 }
 
 /* Checks a change against the current state. */
 static enum err change_check(
-	const struct sight *sight, enum record_kind kind, const struct change *change)
+	const struct change_targets *targets, enum record_kind kind, const struct change *change)
 {
 	switch (kind) {
-	case RECORD_CREATE: return create_check(sight, change);
-	case RECORD_LINK: return link_check(sight, change);
-	case RECORD_REMOVE: return remove_check(sight->at, change->type);
-	case RECORD_RENAME: return rename_check(sight, change);
-	case RECORD_FORGET: return sight->node && node_is_nameless(sight->node) ? OK : ERR_LOST;
+	case RECORD_CREATE: return create_check(targets, change);
+	case RECORD_LINK: return link_check(targets, change);
+	case RECORD_REMOVE: return remove_check(targets->at, change->type);
+	case RECORD_RENAME: return rename_check(targets, change);
+	case RECORD_FORGET: return targets->node && node_is_nameless(targets->node) ? OK : ERR_LOST;
 	case RECORD_CLEAR: return OK;
-	case RECORD_WRITE: return sight->node && sight->node->type != NODE_FOLDER ? OK : ERR_LOST;
-	default: return sight->node && change->node >= NODE_FIRST ? OK : ERR_LOST;
+	case RECORD_WRITE:
+		return targets->node && targets->node->type != NODE_FOLDER ? OK : ERR_LOST;
+	default: return targets->node && change->node >= NODE_FIRST ? OK : ERR_LOST;
 	}
 }
 
@@ -179,19 +181,19 @@ static bool declaration_is_open_to(const struct node *file, const struct event *
 }
 
 /* Checks the user's rights and limits. */
-static enum err change_allow(
-	const struct engine *engine, const struct sight *sight, const struct event *event)
+static enum err change_allow(const struct engine *engine, const struct change_targets *targets,
+	const struct event *event)
 {
 	const struct change *change = event->change;
 	enum err err = OK;
 
 	if (change->at.folder == NODE_DECLARED)
-		return declare_check(engine, event, sight->at, sight->over);
-	if (event->record == RECORD_CHANGE && node_is_declared(sight->node))
-		return declaration_is_open_to(sight->node, event) ? OK : ERR_PERMISSION;
+		return declare_check(engine, event, targets->at, targets->over);
+	if (event->record == RECORD_CHANGE && node_is_declared(targets->node))
+		return declaration_is_open_to(targets->node, event) ? OK : ERR_PERMISSION;
 	if ((event->record == RECORD_REMOVE || event->record == RECORD_RENAME) &&
-		(!entry_is_open_to(sight->at, &event->who) ||
-			!entry_is_open_to(sight->over, &event->who)))
+		(!entry_is_open_to(targets->at, &event->who) ||
+			!entry_is_open_to(targets->over, &event->who)))
 		return ERR_PERMISSION;
 	if (event->record == RECORD_CREATE) {
 		err = room_check(engine, event->who.uid, LIMIT_FILES, 1);
@@ -199,9 +201,9 @@ static enum err change_allow(
 			err = room_check(
 				engine, event->who.uid, LIMIT_SPACE, node_kib(change->size));
 	} else if (event->record == RECORD_LINK && engine->settings.rules > 1) {
-		err = room_check(engine, sight->node->uid, LIMIT_FILES, 1);
-	} else if (event->record == RECORD_CHANGE && change->owner != sight->node->uid) {
-		err = room_check(engine, change->owner, LIMIT_SPACE, sight->node->charged);
+		err = room_check(engine, targets->node->uid, LIMIT_FILES, 1);
+	} else if (event->record == RECORD_CHANGE && change->owner != targets->node->uid) {
+		err = room_check(engine, change->owner, LIMIT_SPACE, targets->node->charged);
 	}
 	return err;
 }
@@ -225,8 +227,8 @@ const char *change_path(struct effects *fx, const struct node *node)
 }
 
 /* Logs the change that an event asks for. */
-static void change_log(struct engine *engine, const struct sight *sight, const struct event *event,
-	struct effects *fx)
+static void change_log(struct engine *engine, const struct change_targets *targets,
+	const struct event *event, struct effects *fx)
 {
 	struct record *record = effects_record(fx, event->record, event->now.wall_ms);
 	struct change *change = &record->change;
@@ -240,17 +242,17 @@ static void change_log(struct engine *engine, const struct sight *sight, const s
 	if (event->record == RECORD_CREATE)
 		change->node = engine->next_node;
 	if (event->record == RECORD_REMOVE || event->record == RECORD_RENAME)
-		change->node = sight->at->node->number;
+		change->node = targets->at->node->number;
 	if (event->record == RECORD_CHANGE) {
-		change->size = sight->node->size;
-		change->version = sight->node->version;
+		change->size = targets->node->size;
+		change->version = targets->node->version;
 	}
-	if (sight->folder)
-		change->at.path = path_note(fx, sight->folder, change->at.name);
-	else if (sight->node)
-		change->at.path = change_path(fx, sight->node);
-	if (sight->to)
-		change->to.path = path_note(fx, sight->to, change->to.name);
+	if (targets->folder)
+		change->at.path = path_note(fx, targets->folder, change->at.name);
+	else if (targets->node)
+		change->at.path = change_path(fx, targets->node);
+	if (targets->to)
+		change->to.path = path_note(fx, targets->to, change->to.name);
 	if (change->at.folder == NODE_DECLARED)
 		record->next_token = engine->next_token;
 	record->id = change->node;
@@ -273,18 +275,18 @@ static bool change_reserve(
 
 void change_ask(struct engine *engine, const struct event *event, struct effects *fx)
 {
-	const struct sight sight = sight_of(engine, event->change);
-	enum err err = change_check(&sight, event->record, event->change);
+	const struct change_targets targets = change_targets_of(engine, event->change);
+	enum err err = change_check(&targets, event->record, event->change);
 
 	if (err == OK)
-		err = change_allow(engine, &sight, event);
+		err = change_allow(engine, &targets, event);
 	if (err == OK && !change_reserve(engine, event->record, event->change, event->who.uid))
 		err = ERR_NO_MEMORY;
 	if (err != OK) {
 		effects_answer(fx, event->request, event->id, err);
 		return;
 	}
-	change_log(engine, &sight, event, fx);
+	change_log(engine, &targets, event, fx);
 	effects_answer_logged(fx, event->request, event->id, OK);
 }
 
@@ -320,15 +322,15 @@ static void folder_touch(struct node *folder, int64_t wall_ms)
 }
 
 static void create_replay(
-	struct engine *engine, const struct sight *sight, const struct record *record)
+	struct engine *engine, const struct change_targets *targets, const struct record *record)
 {
 	const struct change *change = &record->change;
 	struct node *node = node_create(engine, change->node, change->type, record->uid);
 
-	if (sight->folder)
-		entry_create(engine, sight->folder, node);
-	if (sight->folder && !change->ctime_ns)
-		folder_touch(sight->folder, record->wall_ms);
+	if (targets->folder)
+		entry_create(engine, targets->folder, node);
+	if (targets->folder && !change->ctime_ns)
+		folder_touch(targets->folder, record->wall_ms);
 	node_resize(engine, node, change->size);
 	node->mode = change->mode;
 	node->gid = change->gid;
@@ -359,54 +361,54 @@ static void name_remove(struct engine *engine, struct dentry *entry, const struc
 		node_destroy(engine, node);
 }
 
-static void exchange_replay(const struct sight *sight)
+static void exchange_replay(const struct change_targets *targets)
 {
-	struct node *node = sight->at->node, *other = sight->over->node;
+	struct node *node = targets->at->node, *other = targets->over->node;
 
-	if (sight->folder != sight->to) {
-		sight->folder->links += (other->type == NODE_FOLDER);
-		sight->folder->links -= (node->type == NODE_FOLDER);
-		sight->to->links += (node->type == NODE_FOLDER);
-		sight->to->links -= (other->type == NODE_FOLDER);
+	if (targets->folder != targets->to) {
+		targets->folder->links += (other->type == NODE_FOLDER);
+		targets->folder->links -= (node->type == NODE_FOLDER);
+		targets->to->links += (node->type == NODE_FOLDER);
+		targets->to->links -= (other->type == NODE_FOLDER);
 	}
-	list_remove(&sight->at->same);
-	list_remove(&sight->over->same);
-	list_add_before(&other->names, &sight->at->same);
-	list_add_before(&node->names, &sight->over->same);
-	sight->at->node = other;
-	sight->over->node = node;
+	list_remove(&targets->at->same);
+	list_remove(&targets->over->same);
+	list_add_before(&other->names, &targets->at->same);
+	list_add_before(&node->names, &targets->over->same);
+	targets->at->node = other;
+	targets->over->node = node;
 }
 
 static void rename_replay(
-	struct engine *engine, const struct sight *sight, const struct record *record)
+	struct engine *engine, const struct change_targets *targets, const struct record *record)
 {
-	struct node *node = sight->at->node;
+	struct node *node = targets->at->node;
 
-	if (sight->over && sight->over->node == node) /* the same file: nothing to do */
+	if (targets->over && targets->over->node == node) /* the same file: nothing to do */
 		return;
 	if (record->change.exchange) {
-		exchange_replay(sight);
-		locks_follow(engine, sight->at->node);
+		exchange_replay(targets);
+		locks_follow(engine, targets->at->node);
 	} else {
-		if (sight->over)
-			name_remove(engine, sight->over, record);
-		entry_create(engine, sight->to, node);
-		entry_destroy(engine, sight->at);
+		if (targets->over)
+			name_remove(engine, targets->over, record);
+		entry_create(engine, targets->to, node);
+		entry_destroy(engine, targets->at);
 	}
 	locks_follow(engine, node);
-	folder_touch(sight->folder, record->wall_ms);
-	folder_touch(sight->to, record->wall_ms);
+	folder_touch(targets->folder, record->wall_ms);
+	folder_touch(targets->to, record->wall_ms);
 	node->ctime_ns = ns_of(record->wall_ms);
 }
 
 static void link_replay(
-	struct engine *engine, const struct sight *sight, const struct record *record)
+	struct engine *engine, const struct change_targets *targets, const struct record *record)
 {
-	entry_create(engine, sight->folder, sight->node);
+	entry_create(engine, targets->folder, targets->node);
 	if (!record->wall_ms) /* the times came with the checkpoint */
 		return;
-	folder_touch(sight->folder, record->wall_ms);
-	sight->node->ctime_ns = ns_of(record->wall_ms);
+	folder_touch(targets->folder, record->wall_ms);
+	targets->node->ctime_ns = ns_of(record->wall_ms);
 }
 
 static void attributes_replay(struct engine *engine, struct node *node, const struct record *record)
@@ -442,22 +444,22 @@ static bool numbers_ok(enum record_kind kind, const struct change *change)
 int change_replay(struct engine *engine, const struct record *record)
 {
 	const struct change *change = &record->change;
-	const struct sight sight = sight_of(engine, change);
+	const struct change_targets targets = change_targets_of(engine, change);
 	const bool declares = change->at.folder == NODE_DECLARED ||
-		(record->kind == RECORD_CHANGE && sight.node && node_is_declared(sight.node));
+		(record->kind == RECORD_CHANGE && targets.node && node_is_declared(targets.node));
 
-	if (!numbers_ok(record->kind, change) || change_check(&sight, record->kind, change) != OK)
+	if (!numbers_ok(record->kind, change) || change_check(&targets, record->kind, change) != OK)
 		return ERR_CORRUPT;
 	if (!change_reserve(engine, record->kind, change, record->uid))
 		return ERR_NO_MEMORY;
 	switch (record->kind) {
-	case RECORD_CREATE: create_replay(engine, &sight, record); break;
-	case RECORD_LINK: link_replay(engine, &sight, record); break;
-	case RECORD_REMOVE: name_remove(engine, sight.at, record); break;
-	case RECORD_RENAME: rename_replay(engine, &sight, record); break;
-	case RECORD_CHANGE: attributes_replay(engine, sight.node, record); break;
-	case RECORD_WRITE: write_replay(engine, sight.node, change); break;
-	case RECORD_FORGET: node_destroy(engine, sight.node); break;
+	case RECORD_CREATE: create_replay(engine, &targets, record); break;
+	case RECORD_LINK: link_replay(engine, &targets, record); break;
+	case RECORD_REMOVE: name_remove(engine, targets.at, record); break;
+	case RECORD_RENAME: rename_replay(engine, &targets, record); break;
+	case RECORD_CHANGE: attributes_replay(engine, targets.node, record); break;
+	case RECORD_WRITE: write_replay(engine, targets.node, change); break;
+	case RECORD_FORGET: node_destroy(engine, targets.node); break;
 	default: node_clear(engine, &engine->run); break;
 	}
 	if (record->next_token) /* a file of a checkpoint has none, since its watch comes as a job */

@@ -17,7 +17,7 @@ struct spares {
 };
 
 /* One line that changes the record of each of its names. */
-struct news {
+struct job_update {
 	const struct record *record;
 	const char *host;
 	char run;              /* a letter of job_past::runs; 0: the line is a watch */
@@ -90,37 +90,37 @@ static void old_success_add(struct job *job, int64_t success_ms, int64_t now_ms)
 		job->changed_ms = past->due_ms = 0;
 }
 
-static void alarm_add(struct engine *engine, struct job *job, const struct news *news)
+static void alarm_add(struct engine *engine, struct job *job, const struct job_update *update)
 {
-	if (news->run == RUN_FAILED && job->past.failures < UINT32_MAX)
+	if (update->run == RUN_FAILED && job->past.failures < UINT32_MAX)
 		job->past.failures++;
 	if (engine->jobs.version_6)
-		job->past.failed_ms = news->record->wall_ms;
+		job->past.failed_ms = update->record->wall_ms;
 	job->past.acked_ms = job->past.acked_uid = 0;
 	engine->jobs.alarms += job->overdue_ms || job_is_hidden(job);
 }
 
-static void run_add(struct engine *engine, struct job *job, const struct news *news)
+static void run_add(struct engine *engine, struct job *job, const struct job_update *update)
 {
-	const struct record *end = news->record;
+	const struct record *end = update->record;
 	const int64_t time_ms =
 		(int64_t)(job_is_hidden(job) ? job->past.former_ms : job->overdue_ms);
-	const int64_t early_ms = news->early.outcome_ms;
+	const int64_t early_ms = update->early.outcome_ms;
 	const bool old = early_ms && time_ms && end->wall_ms - early_ms > time_ms;
 
-	letter_add(&job->past, news->run);
-	if (news->run == RUN_SUCCEEDED && old)
+	letter_add(&job->past, update->run);
+	if (update->run == RUN_SUCCEEDED && old)
 		old_success_add(job, early_ms, end->wall_ms);
-	else if (news->run == RUN_SUCCEEDED)
+	else if (update->run == RUN_SUCCEEDED)
 		success_add(job, end->wall_ms);
-	else if (news->alarms)
-		alarm_add(engine, job, news);
+	else if (update->alarms)
+		alarm_add(engine, job, update);
 	job->past.ended = end->kind;
-	strcpy(job->past.host, news->host);
+	strcpy(job->past.host, update->host);
 	job->last.ended_ms = end->wall_ms;
 	job->last.token = end->token;
 	job->last.held_ms = end->held_ms;
-	job->last.outcome = news->run == RUN_SUCCEEDED ? OUTCOME_EXIT : outcome_of(end);
+	job->last.outcome = update->run == RUN_SUCCEEDED ? OUTCOME_EXIT : outcome_of(end);
 	job->last.reason = end->reason;
 	strcpy(job->last.owner, end->owner);
 	job_touch(engine, job);
@@ -180,9 +180,9 @@ static struct job *spare_enter(
 	return job;
 }
 
-static int news_apply(struct engine *engine, const struct news *news)
+static int job_update_apply(struct engine *engine, const struct job_update *update)
 {
-	const struct record *record = news->record;
+	const struct record *record = update->record;
 	const char *names = record->names;
 	char name[NAME_MAX_LEN + 1];
 	struct spares spares;
@@ -190,22 +190,22 @@ static int news_apply(struct engine *engine, const struct news *news)
 
 	spares.user = NULL;
 	spares.count = 0;
-	if (stale_drop(engine, record) && news->begins)
+	if (stale_drop(engine, record) && update->begins)
 		err = spares_fill(engine, &spares, record);
 	for (size_t i = 0; err == OK && names_next(&names, name); i++) {
 		struct job *job = job_find(engine, name, record->uid);
 		struct job *declared = job_find(engine, name, JOB_DECLARED);
 
-		if (declared && !news->run && !job_is_hidden(declared)) {
+		if (declared && !update->run && !job_is_hidden(declared)) {
 			trouble_import(declared, record);
 			continue;
 		}
-		if (declared && news->run && record->token >= declared->first_token)
-			run_add(engine, declared, news);
+		if (declared && update->run && record->token >= declared->first_token)
+			run_add(engine, declared, update);
 		if (!job && spares.user)
 			job = spare_enter(engine, &spares, i, record->wall_ms);
-		if (job && news->run)
-			run_add(engine, job, news);
+		if (job && update->run)
+			run_add(engine, job, update);
 		else if (job && (job->overdue_ms || job_has_room(engine, record->uid)))
 			watch_note(engine, job, record);
 	}
@@ -227,18 +227,18 @@ static int run_note(struct engine *engine, const struct record *end, const struc
 	const char *host)
 {
 	const enum hold_kind hold = claim ? claim->kind : end->hold;
-	struct news news = {
+	struct job_update update = {
 		.record = end, .host = host, .early = claim ? claim_run(claim) : end->run};
 
-	if (end->returned || hold_is_on_file(hold) || news.early.outcome > OUTCOME_EXIT)
+	if (end->returned || hold_is_on_file(hold) || update.early.outcome > OUTCOME_EXIT)
 		return OK;
-	news.run = run_of(end, hold, news.early.outcome);
-	if (end->kind == RECORD_OUTCOME && news.run == RUN_SUCCEEDED)
+	update.run = run_of(end, hold, update.early.outcome);
+	if (end->kind == RECORD_OUTCOME && update.run == RUN_SUCCEEDED)
 		return OK;
-	news.alarms = news.run == RUN_FAILED ||
-		(news.run == RUN_UNTOLD && is_guarded(engine, end, hold, &news.early));
-	news.begins = news.alarms || news.run == RUN_SUCCEEDED;
-	return news.begins || engine->has[LIMIT_JOBS] ? news_apply(engine, &news) : OK;
+	update.alarms = update.run == RUN_FAILED ||
+		(update.run == RUN_UNTOLD && is_guarded(engine, end, hold, &update.early));
+	update.begins = update.alarms || update.run == RUN_SUCCEEDED;
+	return update.begins || engine->has[LIMIT_JOBS] ? job_update_apply(engine, &update) : OK;
 }
 
 static void settings_note(struct jobs *jobs, const struct settings *settings)
@@ -264,7 +264,8 @@ int jobs_note(struct engine *engine, const struct record *record, const struct c
 	case RECORD_WATCH:
 		if (!watch_ok(record))
 			return ERR_CORRUPT;
-		return news_apply(engine, &(struct news){.record = record, .begins = true});
+		return job_update_apply(
+			engine, &(struct job_update){.record = record, .begins = true});
 	case RECORD_DENY: refusal_note(engine, record); break;
 	case RECORD_UNFREEZE:
 	case RECORD_THAW: thaw_note(engine, record); break;

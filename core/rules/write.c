@@ -10,7 +10,8 @@
 void write_keep(const struct node *node, unsigned given, struct change *change)
 {
 	if (!(given & GIVEN_MODE))
-		change->mode = given & (GIVEN_UID | GIVEN_GID) ? node_tame_mode(node) : node->mode;
+		change->mode = given & (GIVEN_UID | GIVEN_GID) ? node_mode_without_setid(node)
+							       : node->mode;
 	if (!(given & GIVEN_UID))
 		change->owner = node->uid;
 	if (!(given & GIVEN_GID))
@@ -21,11 +22,11 @@ void write_keep(const struct node *node, unsigned given, struct change *change)
 		change->mtime_ns = node->mtime_ns;
 }
 
-bool write_tames(const struct node *node, uint32_t uid, struct change *change)
+bool write_clears_setid(const struct node *node, uint32_t uid, struct change *change)
 {
-	if (uid == 0 || node_tame_mode(node) == node->mode)
+	if (uid == 0 || node_mode_without_setid(node) == node->mode)
 		return false;
-	*change = (struct change){.node = node->number, .mode = node_tame_mode(node)};
+	*change = (struct change){.node = node->number, .mode = node_mode_without_setid(node)};
 	write_keep(node, GIVEN_MODE, change);
 	return true;
 }

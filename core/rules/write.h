@@ -24,7 +24,7 @@ void write_keep(const struct node *node, unsigned given, struct change *change);
 
 /* Returns true if a write by the user `uid` must clear the file's setuid or setgid bit. Then fills in `change`, which
  * the caller must apply before the write. */
-bool write_tames(const struct node *node, uint32_t uid, struct change *change);
+bool write_clears_setid(const struct node *node, uint32_t uid, struct change *change);
 
 /* The result of write_span(): the offset at which a write of `len` bytes begins, and the file's size after the write.
  * For a truncation, pass a `len` of 0 and the new size as `offset`. */

@@ -138,7 +138,7 @@ static inline bool node_is_nameless(const struct node *node)
 
 /* Returns the file's mode without the set-ID bits that must be cleared after a write or a change of owner. Otherwise
  * the changed file could be run with another user's rights. */
-static inline uint32_t node_tame_mode(const struct node *node)
+static inline uint32_t node_mode_without_setid(const struct node *node)
 {
 	const uint32_t set_ids = node->mode & 0010 ? 06000 : 04000;
 

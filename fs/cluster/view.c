@@ -100,7 +100,7 @@ static uint64_t silence_ms(
 	const struct cluster *cluster, const struct session *session, struct now now)
 {
 	const uint64_t now_ns = cluster->ops.now(cluster->ops.context).boot_ns;
-	const struct told *told = &session->told;
+	const struct beat_report *beat_report = &session->beat_report;
 	const struct beat beat = session_beat(session);
 
 	if (!session->ended && sessions_are_elders(cluster->machine) && beat.version)
@@ -109,13 +109,13 @@ static uint64_t silence_ms(
 		return ms_between(session->last_ns, now.mono_ns);
 	if (is_own(cluster, session))
 		return ms_between(MAX(session->heard_ns, beat_counted_ns(cluster)), now_ns);
-	return told->at_ns ? told->overdue_ms + ms_between(told->at_ns, now_ns)
-			   : ms_between(session->heard_ns, now_ns);
+	return beat_report->at_ns ? beat_report->overdue_ms + ms_between(beat_report->at_ns, now_ns)
+				  : ms_between(session->heard_ns, now_ns);
 }
 
 static bool is_silent(const struct cluster *cluster, const struct session *session, struct now now)
 {
-	return session->told.overdue_ms ||
+	return session->beat_report.overdue_ms ||
 		(silence_ms(cluster, session, now) > session->card.ttl_ms / 2 &&
 			(is_own(cluster, session) || session_is_elder(cluster->machine, session)));
 }
@@ -159,8 +159,8 @@ static void host_write(
 {
 	const struct now now = cluster_time(cluster);
 	const uint64_t silent_ms = silence_ms(cluster, session, now);
-	const uint64_t applied =
-		session->told.applied ? session->told.applied : session->report.applied;
+	const uint64_t applied = session->beat_report.applied ? session->beat_report.applied
+							      : session->report.applied;
 	const bool silent = is_silent(cluster, session, now);
 	const uint64_t seen =
 		session->ended || silent ? cluster->machine->count : session->last - 1;

@@ -285,7 +285,7 @@ static int local_write(struct host *host, const struct proposal *edit, struct fi
 	if (was_written(request) ||
 		(request->err = change_may_write(host->engine, node->number, span.size)) != OK)
 		return 0;
-	if (write_tames(node, event.who.uid, &change)) {
+	if (write_clears_setid(node, event.who.uid, &change)) {
 		host_step(host, &event);
 		if ((request->err = node->mode == change.mode ? OK : ERR_LOG) != OK)
 			return 0;

@@ -331,7 +331,7 @@ static int copy_edit(struct host *host, struct node *node, const struct proposal
 static int removed_write(struct host *host, struct node *node, const struct proposal *edit,
 	const struct file_request *request)
 {
-	struct change tame;
+	struct change clear_setid;
 	int err;
 
 	if (edit->data.len && request->resent && wire_order(request->unique) == node->kept.request)
@@ -341,8 +341,8 @@ static int removed_write(struct host *host, struct node *node, const struct prop
 	removed_open(host, node);
 	if ((err = copy_edit(host, node, edit)) == 0) {
 		node->kept.request = wire_order(request->unique);
-		if (write_tames(node, edit->event.who.uid, &tame))
-			node->mode = tame.mode;
+		if (write_clears_setid(node, edit->event.who.uid, &clear_setid))
+			node->mode = clear_setid.mode;
 		err = head_write(host, node);
 	}
 	removed_close(host, node);

@@ -14,7 +14,7 @@
 #define AGAIN_NS 10000000000ULL
 
 /* The state that is taken over while it is read. */
-struct taking {
+struct takeover_state {
 	struct host *host, *other;
 	uint64_t next_token; /* of ours before: lower ones may have been granted here */
 	uint64_t above;      /* a number above those of all files in both */
@@ -23,45 +23,45 @@ struct taking {
 };
 
 /* Ends a lease whose name is held here by now: its log says so, and the operator is told. */
-static void lease_lose(struct taking *taking, const struct record *lease)
+static void lease_lose(struct takeover_state *takeover, const struct record *lease)
 {
 	struct event event = {.kind = EVENT_BREAK,
 		.name = lease->names,
 		.token = lease->token,
 		.who = {.process = {.pid = getpid()}, .uid = geteuid(), .privileged = true}};
 
-	host_step(taking->other, &event);
+	host_step(takeover->other, &event);
 	message(LOG_ERR,
 		"the lease %s of %s is lost: the lock was already held when the log in %s appeared; "
 		"take the lease again",
-		lease->names, lease->owner, taking->host->journal.disk.path);
+		lease->names, lease->owner, takeover->host->journal.disk.path);
 }
 
 static int part_take(void *context, const struct record *part)
 {
-	struct taking *taking = context;
+	struct takeover_state *takeover = context;
 	struct record record = *part;
 	int err;
 
 	if (record.kind == PART_COOLDOWN || record.kind == PART_JOB) /* our own comes first */
-		return engine_replay(taking->host->engine, part) == ERR_NO_MEMORY ? ERR_NO_MEMORY
-										  : OK;
+		return engine_replay(takeover->host->engine, part) == ERR_NO_MEMORY ? ERR_NO_MEMORY
+										    : OK;
 	if (record.kind >= RECORD_CREATE) /* see files_join() */
 		return OK;
-	if (record.kind == RECORD_ACQUIRE && record.token < taking->next_token)
-		record.token = host_next_token(taking->host);
-	err = engine_replay(taking->host->engine, &record);
+	if (record.kind == RECORD_ACQUIRE && record.token < takeover->next_token)
+		record.token = host_next_token(takeover->host);
+	err = engine_replay(takeover->host->engine, &record);
 	if (err == ERR_CORRUPT)
-		lease_lose(taking, part);
+		lease_lose(takeover, part);
 	else if (err == OK)
-		*(record.kind == RECORD_FREEZE ? &taking->freezes : &taking->leases) += 1;
+		*(record.kind == RECORD_FREEZE ? &takeover->freezes : &takeover->leases) += 1;
 	return err == ERR_CORRUPT ? OK : err;
 }
 
 /* Reads the state of `other` as the next start would: from a checkpoint. OK, or an error of the engine. */
-static int state_take(struct taking *taking)
+static int state_take(struct takeover_state *takeover)
 {
-	const struct host *other = taking->other;
+	const struct host *other = takeover->other;
 	struct record record = record_new(RECORD_CHECKPOINT, 0);
 	struct text text = {0};
 	struct scan scan;
@@ -69,21 +69,23 @@ static int state_take(struct taking *taking)
 
 	engine_checkpoint(other->engine, &record);
 	record.settings.rules = 0; /* our settings stay */
-	record.change.node = taking->above;
-	if (record.next_token < taking->next_token)
-		record.next_token = taking->next_token;
+	record.change.node = takeover->above;
+	if (record.next_token < takeover->next_token)
+		record.next_token = takeover->next_token;
 	if (record.token_limit < record.next_token)
 		record.token_limit = record.next_token;
-	err = engine_replay(taking->host->engine, &record);
+	err = engine_replay(takeover->host->engine, &record);
 	text_put(&text, "{\"event\":\"checkpoint\"");
 	engine_write_parts(other->engine, &text);
 	text_put(&text, "}");
 	scan = (struct scan){.at = text.data, .end = text.data + text.len};
 	if (err == OK)
-		err = text.failed ? ERR_NO_MEMORY : record_read(&scan, &record, part_take, taking);
+		err = text.failed ? ERR_NO_MEMORY
+				  : record_read(&scan, &record, part_take, takeover);
 	text_finish(&text);
-	return err == OK ? files_join(taking->host, taking->other, taking->above, &taking->files)
-			 : err;
+	return err == OK
+		? files_join(takeover->host, takeover->other, takeover->above, &takeover->files)
+		: err;
 }
 
 static void answer_none(void *context, const struct answer *answer)
@@ -120,7 +122,7 @@ static bool has_holders(const struct host *other, const struct journal *journal)
 /* Adds the state of another log to ours. Its files get numbers above `above`. Returns 0 or an errno. */
 static int state_join(struct host *host, struct host *other, uint64_t above)
 {
-	struct taking taking = {
+	struct takeover_state takeover = {
 		.host = host, .other = other, .next_token = host_next_token(host), .above = above};
 	int err;
 
@@ -137,14 +139,14 @@ static int state_join(struct host *host, struct host *other, uint64_t above)
 	host_start(other, NULL, -1);
 	if ((err = contents_raise(journal_directory(&other->journal), above)) != 0)
 		return err;
-	if (state_take(&taking) != OK) /* what was taken by now is refused the next time */
+	if (state_take(&takeover) != OK) /* what was taken by now is refused the next time */
 		return ENOMEM;
 	host_flush(other);
 	message(LOG_WARNING,
 		"switched to the log that appeared in %s, with its leases (%u), freezes (%u) and files (%u); "
 		"of two files with the same name the one of this mount stayed (%u)",
-		host->journal.disk.path, taking.leases, taking.freezes, taking.files.taken,
-		taking.files.left);
+		host->journal.disk.path, takeover.leases, takeover.freezes, takeover.files.taken,
+		takeover.files.left);
 	return 0;
 }
 

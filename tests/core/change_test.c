@@ -396,11 +396,11 @@ static void a_write_or_a_new_owner_clears_set_id_bits(void)
 	write_keep(&node, GIVEN_MTIME, &change);
 	CHECK(change.mode == 06755 && change.owner == 1 && change.atime_ns == 3);
 	CHECK_EQUAL(change.mtime_ns, 8);
-	CHECK(!write_tames(&node, 0, &change));
-	CHECK(write_tames(&node, 1, &change));
+	CHECK(!write_clears_setid(&node, 0, &change));
+	CHECK(write_clears_setid(&node, 1, &change));
 	CHECK(change.node == 20 && change.mode == 0755 && change.mtime_ns == 4);
 	node.mode = 02644; /* the group may not run it */
-	CHECK(!write_tames(&node, 1, &change));
+	CHECK(!write_clears_setid(&node, 1, &change));
 }
 
 int main(void)

@@ -11,7 +11,7 @@
 #include "process.h"
 
 /* All processes, and at the same index their parents. It is empty where the kernel lists children. */
-struct census {
+struct process_table {
 	bool needed;
 	struct family processes, parents;
 };
@@ -39,25 +39,25 @@ bool family_has(const struct family *family, pid_t pid)
 	return false;
 }
 
-static struct census census_take(void)
+static struct process_table process_table_take(void)
 {
-	struct census census = {.needed = access("/proc/thread-self/children", F_OK) != 0};
+	struct process_table table = {.needed = access("/proc/thread-self/children", F_OK) != 0};
 
-	if (!census.needed)
-		return census;
+	if (!table.needed)
+		return table;
 	processes_each(process) {
-		family_add(&census.processes, process.pid);
-		if (census.parents.count < census.processes.count)
-			family_add(&census.parents, (pid_t)process_parent(process.pid));
-		census.processes.count = census.parents.count;
+		family_add(&table.processes, process.pid);
+		if (table.parents.count < table.processes.count)
+			family_add(&table.parents, (pid_t)process_parent(process.pid));
+		table.processes.count = table.parents.count;
 	}
-	return census;
+	return table;
 }
 
-static void census_finish(struct census *census)
+static void process_table_finish(struct process_table *table)
 {
-	free(census->processes.all);
-	free(census->parents.all);
+	free(table->processes.all);
+	free(table->parents.all);
 }
 
 /* Adds the children of one thread, as proc_tid_children(5) lists them. */
@@ -75,16 +75,16 @@ static void thread_children_add(struct family *family, pid_t pid, pid_t thread)
 		fclose(file);
 }
 
-static void children_add(struct family *family, pid_t pid, const struct census *census)
+static void children_add(struct family *family, pid_t pid, const struct process_table *table)
 {
 	char path[64];
 	const struct dirent *entry;
 
-	for (size_t i = 0; i < census->processes.count; i++)
-		if (census->parents.all[i] == pid && !family_has(family, census->processes.all[i]))
-			family_add(family, census->processes.all[i]);
+	for (size_t i = 0; i < table->processes.count; i++)
+		if (table->parents.all[i] == pid && !family_has(family, table->processes.all[i]))
+			family_add(family, table->processes.all[i]);
 	snprintf(path, sizeof(path), "/proc/%d/task", (int)pid);
-	DIR *threads = census->needed ? NULL : opendir(path);
+	DIR *threads = table->needed ? NULL : opendir(path);
 
 	while (threads && (entry = readdir(threads)))
 		if (entry->d_name[0] != '.')
@@ -95,19 +95,19 @@ static void children_add(struct family *family, pid_t pid, const struct census *
 
 struct family children_of(pid_t pid)
 {
-	struct census census = census_take();
+	struct process_table table = process_table_take();
 	struct family children = {0};
 
-	children_add(&children, pid ? pid : (pid_t)process_self(), &census);
-	census_finish(&census);
+	children_add(&children, pid ? pid : (pid_t)process_self(), &table);
+	process_table_finish(&table);
 	return children;
 }
 
 void family_complete(struct family *family)
 {
-	struct census census = census_take();
+	struct process_table table = process_table_take();
 
 	for (size_t i = 0; i < family->count; i++)
-		children_add(family, family->all[i], &census);
-	census_finish(&census);
+		children_add(family, family->all[i], &table);
+	process_table_finish(&table);
 }

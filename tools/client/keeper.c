@@ -33,7 +33,7 @@ struct parties {
 };
 
 /* The holders without their opener, and the mount that they belong to. */
-struct hunt {
+struct keeper_search {
 	struct parties left; /* those holders */
 	/* The local holders that still have their hold, without `start_ns`. */
 	struct parties present;
@@ -94,7 +94,8 @@ static const struct party *party_find(
 
 /* Reads the path of a descriptor that may be a hold on this mount: one that was opened with O_PATH is none, and its
  * link has no rights, see proc_pid_fd(5). */
-static bool descriptor_read(const struct hunt *hunt, int dir, const char *fd, char path[PATH_MAX])
+static bool descriptor_read(
+	const struct keeper_search *search, int dir, const char *fd, char path[PATH_MAX])
 {
 	ssize_t len = readlinkat(dir, fd, path, PATH_MAX - 1);
 	struct statx file;
@@ -103,26 +104,26 @@ static bool descriptor_read(const struct hunt *hunt, int dir, const char *fd, ch
 	path[len > 0 ? len : 0] = '\0';
 	return *path == '/' &&
 		statx(dir, fd, AT_STATX_DONT_SYNC | AT_NO_AUTOMOUNT, 0, &file) == 0 &&
-		file.stx_dev_major == hunt->root.stx_dev_major &&
-		file.stx_dev_minor == hunt->root.stx_dev_minor &&
+		file.stx_dev_major == search->root.stx_dev_major &&
+		file.stx_dev_minor == search->root.stx_dev_minor &&
 		fstatat(dir, fd, &link, AT_SYMLINK_NOFOLLOW) == 0 && (link.st_mode & 0600);
 }
 
 /* Whether another holder of the lock, which still has its own, is the process or an ancestor of it. */
-static bool is_anothers(const struct hunt *hunt, const struct party *seen)
+static bool is_anothers(const struct keeper_search *search, const struct party *seen)
 {
 	struct party key = {.name = seen->name};
 
-	if (!party_find(&hunt->present, key, name_compare))
+	if (!party_find(&search->present, key, name_compare))
 		return false;
 	for (key.pid = seen->pid; key.pid > 1; key.pid = process_parent(key.pid))
-		if (party_find(&hunt->present, key, party_compare))
+		if (party_find(&search->present, key, party_compare))
 			return true;
 	return false;
 }
 
 /* Notes that a process has a file such as …/locks/a+b@ttl=1m open. */
-static void seen_add(struct hunt *hunt, int64_t pid, const char *path)
+static void seen_add(struct keeper_search *search, int64_t pid, const char *path)
 {
 	char names[PATH_MAX], *rest = names;
 
@@ -130,21 +131,22 @@ static void seen_add(struct hunt *hunt, int64_t pid, const char *path)
 	names[strcspn(names, "@ ")] = '\0'; /* " (deleted)" may follow */
 	for (const char *name; (name = strsep(&rest, "+"));) {
 		const struct party *left =
-			party_find(&hunt->left, (struct party){.name = name}, name_compare);
+			party_find(&search->left, (struct party){.name = name}, name_compare);
 
 		if (!left)
 			continue;
-		if (hunt->last.pid != pid)
-			hunt->last = (struct party){.start_ns = process_start_ns(pid), .pid = pid};
-		hunt->last.name = left->name;
-		party_add(&hunt->seen, hunt->last);
+		if (search->last.pid != pid)
+			search->last =
+				(struct party){.start_ns = process_start_ns(pid), .pid = pid};
+		search->last.name = left->name;
+		party_add(&search->seen, search->last);
 	}
 }
 
 /* Hands on the descriptors of a process that may be holds; NULL: the first is enough. Returns false if it has none;
  * one that cannot be seen may have some. */
-static bool process_look(struct hunt *hunt, int64_t pid,
-	void (*found)(struct hunt *hunt, int64_t pid, const char *path))
+static bool process_look(struct keeper_search *search, int64_t pid,
+	void (*found)(struct keeper_search *search, int64_t pid, const char *path))
 {
 	const struct dirent *entry;
 	char path[PATH_MAX];
@@ -156,18 +158,18 @@ static bool process_look(struct hunt *hunt, int64_t pid,
 		return true;
 	while ((found || !any) && (entry = readdir(dir))) {
 		if (!isdigit((unsigned char)*entry->d_name) ||
-			!descriptor_read(hunt, dirfd(dir), entry->d_name, path))
+			!descriptor_read(search, dirfd(dir), entry->d_name, path))
 			continue;
 		any = true;
 		if (found)
-			found(hunt, pid, path);
+			found(search, pid, path);
 	}
 	closedir(dir);
 	return any;
 }
 
 /* Whether the opener has it no more: it has ended, or is seen to have nothing of the mount open. */
-static bool is_left(struct hunt *hunt, const cJSON *holder)
+static bool is_left(struct keeper_search *search, const cJSON *holder)
 {
 	const char *status = json_text(holder, "pid_status");
 	const int64_t pid = json_int(holder, "pid", 0);
@@ -176,15 +178,15 @@ static bool is_left(struct hunt *hunt, const cJSON *holder)
 		return false;
 	if (strcmp(status, "alive") != 0)
 		return strcmp(status, "dead") == 0;
-	if (pid != hunt->opener) {
-		hunt->opener = pid;
-		hunt->opener_has = process_look(hunt, pid, NULL);
+	if (pid != search->opener) {
+		search->opener = pid;
+		search->opener_has = process_look(search, pid, NULL);
 	}
-	return !hunt->opener_has;
+	return !search->opener_has;
 }
 
 /* Notes each holder of one lock as left or as present. */
-static void lock_note(struct hunt *hunt, const cJSON *lock)
+static void lock_note(struct keeper_search *search, const cJSON *lock)
 {
 	const char *name = json_text(lock, "name");
 	cJSON *holder;
@@ -192,27 +194,27 @@ static void lock_note(struct hunt *hunt, const cJSON *lock)
 	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(lock, "holders")) {
 		const int64_t pid = json_int(holder, "pid", 0);
 
-		if (is_left(hunt, holder))
-			party_add(&hunt->left,
+		if (is_left(search, holder))
+			party_add(&search->left,
 				(struct party){
 					name, json_int(holder, "pid_start_ns", 0), pid, holder});
 		else if (!host_is_remote(holder))
-			party_add(&hunt->present, (struct party){.name = name, .pid = pid});
+			party_add(&search->present, (struct party){.name = name, .pid = pid});
 	}
 }
 
 /* Gives its keepers to the eldest holder that is left at a lock: all who have the lock open and are not older than it.
- * `*at` advances through hunt::seen. Returns the first of them that was seen, or NULL. The others follow it. */
+ * `*at` advances through keeper_search::seen. Returns the first of them that was seen, or NULL. The others follow it. */
 static const struct party *keepers_list(
-	struct hunt *hunt, const struct party *left, size_t *at, cJSON *keepers)
+	struct keeper_search *search, const struct party *left, size_t *at, cJSON *keepers)
 {
 	struct party *first = NULL, *end = NULL;
 
-	for (; *at < hunt->seen.count && name_compare(&hunt->seen.all[*at], left) <= 0; ++*at) {
-		struct party *seen = &hunt->seen.all[*at];
+	for (; *at < search->seen.count && name_compare(&search->seen.all[*at], left) <= 0; ++*at) {
+		struct party *seen = &search->seen.all[*at];
 
 		if (seen->start_ns < left->start_ns || (end && end[-1].pid == seen->pid) ||
-			is_anothers(hunt, seen) ||
+			is_anothers(search, seen) ||
 			!cJSON_AddItemToArray(keepers, cJSON_CreateNumber((double)seen->pid)))
 			continue;
 		if (!first)
@@ -224,19 +226,19 @@ static const struct party *keepers_list(
 
 /* Adds "keepers" to each holder that is left. The keepers of a younger holder are the end of the eldest one's list, so its
  * array only refers to that. */
-static void keepers_assign(struct hunt *hunt)
+static void keepers_assign(struct keeper_search *search)
 {
 	const struct party *seen = NULL;
 	const cJSON *keeper = NULL;
 	size_t at = 0;
 
-	for (size_t i = 0; i < hunt->left.count; i++) {
-		const struct party *left = &hunt->left.all[i];
+	for (size_t i = 0; i < search->left.count; i++) {
+		const struct party *left = &search->left.all[i];
 
 		if (i == 0 || name_compare(left - 1, left) != 0) {
 			cJSON *keepers = cJSON_AddArrayToObject(left->holder, "keepers");
 
-			seen = keepers ? keepers_list(hunt, left, &at, keepers) : NULL;
+			seen = keepers ? keepers_list(search, left, &at, keepers) : NULL;
 			keeper = seen ? keepers->child : NULL;
 			continue;
 		}
@@ -256,38 +258,38 @@ static void first_renew(cJSON *lock)
 			lock, "holder", cJSON_Duplicate(holders->child, true));
 }
 
-static void processes_look(
-	struct hunt *hunt, void (*found)(struct hunt *hunt, int64_t pid, const char *path))
+static void processes_look(struct keeper_search *search,
+	void (*found)(struct keeper_search *search, int64_t pid, const char *path))
 {
 	processes_each(process)
-		process_look(hunt, process.pid, found);
+		process_look(search, process.pid, found);
 }
 
 void keepers_find(const struct mount *mount, cJSON *status)
 {
 	cJSON *locks = cJSON_GetObjectItemCaseSensitive(status, "locks"), *lock;
-	struct hunt hunt = {0};
+	struct keeper_search search = {0};
 
-	if (statx(AT_FDCWD, mount->root, AT_STATX_DONT_SYNC, 0, &hunt.root) != 0)
+	if (statx(AT_FDCWD, mount->root, AT_STATX_DONT_SYNC, 0, &search.root) != 0)
 		return;
 	if (!locks)
-		lock_note(&hunt, status);
+		lock_note(&search, status);
 	cJSON_ArrayForEach(lock, locks) {
-		lock_note(&hunt, lock);
+		lock_note(&search, lock);
 	}
-	parties_sort(&hunt.left);
-	parties_sort(&hunt.present);
-	if (hunt.left.count > 0)
-		processes_look(&hunt, seen_add);
-	parties_sort(&hunt.seen);
-	keepers_assign(&hunt);
+	parties_sort(&search.left);
+	parties_sort(&search.present);
+	if (search.left.count > 0)
+		processes_look(&search, seen_add);
+	parties_sort(&search.seen);
+	keepers_assign(&search);
 	first_renew(status);
 	cJSON_ArrayForEach(lock, locks) {
 		first_renew(lock);
 	}
-	free(hunt.left.all);
-	free(hunt.present.all);
-	free(hunt.seen.all);
+	free(search.left.all);
+	free(search.present.all);
+	free(search.seen.all);
 }
 
 int64_t keeper_first(const cJSON *holder)
@@ -297,22 +299,22 @@ int64_t keeper_first(const cJSON *holder)
 	return keepers && keepers->child ? (int64_t)keepers->child->valuedouble : 0;
 }
 
-static void opener_add(struct hunt *hunt, int64_t pid, const char *path)
+static void opener_add(struct keeper_search *search, int64_t pid, const char *path)
 {
-	const cJSON *last = cJSON_GetArrayItem(hunt->pids, cJSON_GetArraySize(hunt->pids) - 1);
+	const cJSON *last = cJSON_GetArrayItem(search->pids, cJSON_GetArraySize(search->pids) - 1);
 
-	if (pid != getpid() && strcmp(path, hunt->file) == 0 &&
+	if (pid != getpid() && strcmp(path, search->file) == 0 &&
 		!(last && last->valuedouble == (double)pid))
-		cJSON_AddItemToArray(hunt->pids, cJSON_CreateNumber((double)pid));
+		cJSON_AddItemToArray(search->pids, cJSON_CreateNumber((double)pid));
 }
 
 cJSON *openers_find(const struct mount *mount, const char *path)
 {
-	struct hunt hunt = {.file = path, .pids = cJSON_CreateArray()};
+	struct keeper_search search = {.file = path, .pids = cJSON_CreateArray()};
 
-	if (statx(AT_FDCWD, mount->root, AT_STATX_DONT_SYNC, 0, &hunt.root) == 0)
-		processes_look(&hunt, opener_add);
-	return hunt.pids;
+	if (statx(AT_FDCWD, mount->root, AT_STATX_DONT_SYNC, 0, &search.root) == 0)
+		processes_look(&search, opener_add);
+	return search.pids;
 }
 
 /* Returns the oldest ancestor of `pid` in an unbroken line of openers, or `pid` itself. */

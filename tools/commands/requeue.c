@@ -49,7 +49,7 @@ void requeue_begin(struct requeue *requeue)
 }
 
 /* A search for a request that has superseded ours. */
-struct rivalry {
+struct supersede_search {
 	const struct requeue *requeue;
 	struct caller caller;
 	char name[NAME_MAX + 1]; /* the first of the names */
@@ -58,11 +58,11 @@ struct rivalry {
 };
 
 /* Returns true if a waiter or an event is of the same user and the same names. */
-static bool is_rival(const struct rivalry *rivalry, const cJSON *item)
+static bool is_rival(const struct supersede_search *search, const cJSON *item)
 {
-	const char *names = rivalry->requeue->request->names;
+	const char *names = search->requeue->request->names;
 	char list[REQUEST_ROOM], *rest = list, *name;
-	bool same = caller_is_user(&rivalry->caller, item);
+	bool same = caller_is_user(&search->caller, item);
 
 	if (!strchr(names, '+'))
 		return same && json_count(item, "names") == 0;
@@ -72,7 +72,7 @@ static bool is_rival(const struct rivalry *rivalry, const cJSON *item)
 	return same && (size_t)json_count(item, "names") == names_count(names);
 }
 
-/* Returns rivalry::logged. If the settings have changed meanwhile, the rules may have been older. */
+/* Returns supersede_search::logged. If the settings have changed meanwhile, the rules may have been older. */
 static bool is_latest_logged(const struct requeue *requeue)
 {
 	char *summary = mount_summary(requeue->mount);
@@ -87,49 +87,49 @@ static bool is_latest_logged(const struct requeue *requeue)
 }
 
 /* Where the log does not say whether a grant had `latest`, any grant of our mode counts. */
-static bool had_latest(const struct rivalry *rivalry, const cJSON *event)
+static bool had_latest(const struct supersede_search *search, const cJSON *event)
 {
 	const bool shared = json_is(event, "mode", "shared");
 
 	return json_int(event, "latest", 0) ||
-		(!rivalry->logged && shared == rivalry->requeue->request->shared);
+		(!search->logged && shared == search->requeue->request->shared);
 }
 
 /* Looks for a later request with `latest` that has passed ours. */
 static bool grant_see(cJSON *event, void *data)
 {
-	struct rivalry *rivalry = data;
+	struct supersede_search *search = data;
 	const int64_t asked_ago_ms =
 		moment_age_ms(json_text(event, "ts")) + json_int(event, "waited_ms", 0);
-	const int64_t skew_ms = *rivalry->requeue->cluster ? SKEW_MS : 0;
+	const int64_t skew_ms = *search->requeue->cluster ? SKEW_MS : 0;
 
-	rivalry->found |= event_concerns(event, rivalry->name) && is_rival(rivalry, event) &&
-		had_latest(rivalry, event) &&
-		asked_ago_ms < monotonic_ms() - rivalry->requeue->began_ms + skew_ms;
+	search->found |= event_concerns(event, search->name) && is_rival(search, event) &&
+		had_latest(search, event) &&
+		asked_ago_ms < monotonic_ms() - search->requeue->began_ms + skew_ms;
 	return false;
 }
 
 /* The mount forgets an interrupted waiter after a second. It would then take the next request for the newest. */
 static bool is_superseded(const struct requeue *requeue)
 {
-	struct rivalry rivalry = {.requeue = requeue};
+	struct supersede_search search = {.requeue = requeue};
 
-	name_first(rivalry.name, sizeof(rivalry.name), requeue->request->names);
-	caller_find(&rivalry.caller, requeue->mount, NULL);
+	name_first(search.name, sizeof(search.name), requeue->request->names);
+	caller_find(&search.caller, requeue->mount, NULL);
 	if (*requeue->cluster)
-		cluster_catch_up(requeue->mount, rivalry.name);
-	cJSON *status = mount_status(requeue->mount, rivalry.name);
+		cluster_catch_up(requeue->mount, search.name);
+	cJSON *status = mount_status(requeue->mount, search.name);
 
 	json_each(waiter, status, "waiters")
-		rivalry.found |= json_true(waiter, "latest") && is_rival(&rivalry, waiter) &&
+		search.found |= json_true(waiter, "latest") && is_rival(&search, waiter) &&
 			(host_is_remote(waiter) || json_int(waiter, "pid", 0) != getpid());
 	cJSON_Delete(status);
-	if (rivalry.found)
+	if (search.found)
 		return true;
-	rivalry.logged = is_latest_logged(requeue);
+	search.logged = is_latest_logged(requeue);
 	history_since(
-		requeue->mount, &requeue->bookmark, "\"event\":\"acquire\"", grant_see, &rivalry);
-	return rivalry.found;
+		requeue->mount, &requeue->bookmark, "\"event\":\"acquire\"", grant_see, &search);
+	return search.found;
 }
 
 /* Returns true once a daemon serves the mount again, with its state. */

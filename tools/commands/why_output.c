@@ -15,7 +15,7 @@
 #include "base/prose.h"
 #include "base/str.h"
 #include "client/cluster.h"
-#include "client/kept.h"
+#include "client/saved_stderr.h"
 #include "client/mount.h"
 #include "client/records.h"
 #include "client/remount.h"
@@ -27,10 +27,10 @@
 #define LABEL "  output  "
 #define INDENT "          "
 #define OWN_LOG "; see the job's own log"
-#define HOMELESS "-"  /* from kept_fetch(), if the caller has no home folder of its own */
+#define HOMELESS "-"  /* from saved_stderr_fetch(), if the caller has no home folder of its own */
 #define SLACK_MS 5000 /* between guard's start of a run and the daemon's */
 
-struct inquiry {
+struct output_query {
 	const struct mount *mount;
 	const struct reasons *reasons;
 	const cJSON *records;
@@ -42,29 +42,29 @@ static int64_t start_of(const cJSON *last)
 	return record_time_ms(last, "ended_ts") - json_int(last, "held_ms", 0);
 }
 
-/* Returns when the kept run failed, but no time before its start, since a file server may have a slow clock. */
-static int64_t failure_ms(const struct kept *kept)
+/* Returns when the saved run failed, but no time before its start, since a file server may have a slow clock. */
+static int64_t failure_ms(const struct saved_stderr *saved)
 {
-	return MAX(kept->start_ms, kept->written_ms);
+	return MAX(saved->start_ms, saved->written_ms);
 }
 
 /* The times distinguish the run from one with the same token in an earlier log. The two starts cannot be compared, since
  * `held_ms` leaves out a suspend. */
-static bool is_of_run(const struct kept *kept, const cJSON *last)
+static bool is_of_run(const struct saved_stderr *saved, const cJSON *last)
 {
-	return json_int(last, "token", 0) == (int64_t)kept->token &&
-		failure_ms(kept) >= start_of(last) - SLACK_MS &&
-		kept->start_ms <= record_time_ms(last, "ended_ts") + SLACK_MS;
+	return json_int(last, "token", 0) == (int64_t)saved->token &&
+		failure_ms(saved) >= start_of(last) - SLACK_MS &&
+		saved->start_ms <= record_time_ms(last, "ended_ts") + SLACK_MS;
 }
 
-/* Returns true if this is the caller's job, and it has been in trouble ever since the kept run, which is not its last. */
+/* Returns true if this is the caller's job, and it has been in trouble ever since the saved run, which is not its last. */
 static bool is_unresolved(
-	const struct kept *kept, const struct inquiry *inquiry, const cJSON *record)
+	const struct saved_stderr *saved, const struct output_query *query, const cJSON *record)
 {
-	return record == inquiry->reasons->job && json_true(record, "trouble") &&
+	return record == query->reasons->job && json_true(record, "trouble") &&
 		json_int(record, "failures", 0) > 0 &&
-		json_int(json_object(record, "last"), "token", 0) != (int64_t)kept->token &&
-		record_time_ms(record, "last_success_ts") <= failure_ms(kept);
+		json_int(json_object(record, "last"), "token", 0) != (int64_t)saved->token &&
+		record_time_ms(record, "last_success_ts") <= failure_ms(saved);
 }
 
 /* Returns true if a run without an outcome, such as a lease by hand, has followed a failure. */
@@ -75,32 +75,31 @@ static bool failed_earlier(const cJSON *record)
 }
 
 /* The outcome of a run that still holds the lock may be on its way. */
-static bool is_stale(const struct kept *kept, const struct inquiry *inquiry)
+static bool is_stale(const struct saved_stderr *saved, const struct output_query *query)
 {
-	json_each(holder, inquiry->reasons->status, "holders")
-		if (json_int(holder, "token", 0) == (int64_t)kept->token)
+	json_each(holder, query->reasons->status, "holders")
+		if (json_int(holder, "token", 0) == (int64_t)saved->token)
 			return false;
-	json_each(record, inquiry->records, "jobs")
-		if (json_is(record, "name", inquiry->reasons->name) &&
-			json_object(record, "watch") &&
-			(is_of_run(kept, json_object(record, "last")) ||
-				is_unresolved(kept, inquiry, record)))
+	json_each(record, query->records, "jobs")
+		if (json_is(record, "name", query->reasons->name) && json_object(record, "watch") &&
+			(is_of_run(saved, json_object(record, "last")) ||
+				is_unresolved(saved, query, record)))
 			return false;
 	return true;
 }
 
 /* For timed_call(): returns the text of the caller's file, or "", or HOMELESS. */
-static char *kept_fetch(const void *data)
+static char *saved_stderr_fetch(const void *data)
 {
-	const struct inquiry *inquiry = data;
-	char *text = kept_read(inquiry->mount, inquiry->reasons->name);
-	struct kept kept;
+	const struct output_query *query = data;
+	char *text = saved_stderr_read(query->mount, query->reasons->name);
+	struct saved_stderr saved;
 
-	if (text && kept_parse(&kept, text) && is_stale(&kept, inquiry))
-		kept_remove(inquiry->mount, inquiry->reasons->name);
+	if (text && saved_stderr_parse(&saved, text) && is_stale(&saved, query))
+		saved_stderr_remove(query->mount, query->reasons->name);
 	if (text)
 		return text;
-	return strdup(kept_has_home() ? "" : HOMELESS);
+	return strdup(saved_stderr_has_home() ? "" : HOMELESS);
 }
 
 /* Returns the number of bytes in the first `room` characters of clean text. */
@@ -130,12 +129,12 @@ static void lines_print(char *lines, const char *label)
 	}
 }
 
-static const char *sink_text(const struct kept *kept)
+static const char *sink_text(const struct saved_stderr *saved)
 {
 	static const char advice[] = "; >>FILE 2>&1 keeps its last lines";
-	const char *file = *kept->file ? kept->file : "a deleted file";
+	const char *file = *saved->file ? saved->file : "a deleted file";
 
-	switch (kept->sink) {
+	switch (saved->sink) {
 	case SINK_FILE: return file;
 	case SINK_STILL: return str("%s, which did not grow during the run" OWN_LOG, file);
 	case SINK_CUT: return str("%s, which was cut during the run", file);
@@ -148,22 +147,22 @@ static const char *sink_text(const struct kept *kept)
 }
 
 /* Returns false if the sink is the journal, or is not known. `run` names the run, or is "" for the last one. */
-static bool kept_print(struct kept *kept, const char *run)
+static bool saved_stderr_print(struct saved_stderr *saved, const char *run)
 {
-	const bool only_lines = *kept->lines && !*kept->file;
+	const bool only_lines = *saved->lines && !*saved->file;
 
-	text_clean(kept->file);
-	const char *text = sink_text(kept);
+	text_clean(saved->file);
+	const char *text = sink_text(saved);
 
 	if (!text)
 		return false;
-	if (kept->sink == SINK_STILL && !*kept->file) /* as under Debian's cron */
+	if (saved->sink == SINK_STILL && !*saved->file) /* as under Debian's cron */
 		prose(LABEL "%s\n", str_join(" ", run, "did not reach guard" OWN_LOG));
 	else if (!only_lines)
 		prose(LABEL "%s\n", str_join(" ", run, str("went to %s", text)));
 	else if (*run)
 		prose(LABEL "%s\n", run);
-	lines_print(kept->lines, only_lines && !*run ? LABEL : INDENT);
+	lines_print(saved->lines, only_lines && !*run ? LABEL : INDENT);
 	return true;
 }
 
@@ -215,17 +214,17 @@ static bool ran_elsewhere(const struct mount *mount, const cJSON *last)
 }
 
 /* sudo drops LOKT_MOUNT, and wants a # before a number. */
-static void user_point(const struct inquiry *inquiry, const char *user)
+static void user_point(const struct output_query *query, const char *user)
 {
 	char who[WORD_QUOTED], root[WORD_QUOTED], lokt[WORD_QUOTED];
 	const bool named = mount_named(NULL) || strcmp(advice_lokt(), "lokt") != 0;
 
 	word_quote(who, str("%s%s", str_if(isdigit((unsigned char)*user), "#"), user));
-	word_quote(root, inquiry->mount->root);
+	word_quote(root, query->mount->root);
 	remount_sudo_word(lokt, "lokt");
 	command_print(str("is shown only to %s", user),
 		str("sudo -u %s %s%s why %s", who, lokt, str_if(named, " --mount %s", root),
-			inquiry->reasons->name));
+			query->reasons->name));
 }
 
 /* `user` is "" for the caller's own run. */
@@ -238,87 +237,87 @@ static void host_point(const char *name, const char *host, const char *user)
 }
 
 /* Says what is known about a run of the caller on this host, of which nothing was kept. */
-static void absence_print(const struct inquiry *inquiry, const cJSON *record)
+static void absence_print(const struct output_query *query, const cJSON *record)
 {
 	const cJSON *last = json_object(record, "last");
 	int64_t from_ms = start_of(last);
 
 	if (failed_earlier(record))
 		from_ms = record_time_ms(record, "last_success_ts");
-	if (inquiry->homeless)
+	if (query->homeless)
 		prose(LABEL "was not kept: your home folder is missing or is another user's; "
 			    "set HOME to a folder of your own, for the job and here\n");
 	if (systemd_runs())
 		command_print("may be in the journal",
 			journal_command(from_ms, record_time_ms(last, "ended_ts"),
-				inquiry->reasons->caller.uid));
+				query->reasons->caller.uid));
 }
 
 /* Says where to look for the output of a run whose lines the caller does not have. */
-static void place_print(const struct inquiry *inquiry, const cJSON *record)
+static void place_print(const struct output_query *query, const cJSON *record)
 {
 	const cJSON *last = json_object(record, "last");
-	const int64_t uid = runner_find(inquiry->records, record),
-		      own = inquiry->reasons->caller.uid;
+	const int64_t uid = runner_find(query->records, record), own = query->reasons->caller.uid;
 	char user[USER_TEXT] = "";
 
 	if (uid >= 0 && uid != own)
 		user_spell(user, uid);
-	if (ran_elsewhere(inquiry->mount, last))
-		host_point(inquiry->reasons->name, json_text(last, "host"), user);
+	if (ran_elsewhere(query->mount, last))
+		host_point(query->reasons->name, json_text(last, "host"), user);
 	else if (*user)
-		user_point(inquiry, user);
+		user_point(query, user);
 	else if (uid == own)
-		absence_print(inquiry, record);
+		absence_print(query, record);
 }
 
-/* Shows the kept run, which is the job's last run or an `earlier` one. */
-static void run_print(
-	const struct inquiry *inquiry, const cJSON *record, struct kept *kept, bool earlier)
+/* Shows the saved run, which is the job's last run or an `earlier` one. */
+static void run_print(const struct output_query *query, const cJSON *record,
+	struct saved_stderr *saved, bool earlier)
 {
 	const cJSON *last = json_object(record, "last");
 	const int64_t until_ms =
-		earlier ? MAX(start_of(last), failure_ms(kept)) : record_time_ms(last, "ended_ts");
+		earlier ? MAX(start_of(last), failure_ms(saved)) : record_time_ms(last, "ended_ts");
 	char began[MOMENT_TEXT];
 
-	moment_spell(began, kept->start_ms);
+	moment_spell(began, saved->start_ms);
 	const char *run = str_if(earlier, "of a failed run that began at %s", began);
 
-	if (kept->sink == SINK_JOURNAL)
+	if (saved->sink == SINK_JOURNAL)
 		command_print(str_join(" ", run, "went to the journal"),
-			journal_command(kept->start_ms, until_ms, inquiry->reasons->caller.uid));
-	else if (!kept_print(kept, run))
-		place_print(inquiry, record);
+			journal_command(saved->start_ms, until_ms, query->reasons->caller.uid));
+	else if (!saved_stderr_print(saved, run))
+		place_print(query, record);
 }
 
-static void record_print(const struct inquiry *inquiry, const cJSON *record, struct kept *kept)
+static void record_print(
+	const struct output_query *query, const cJSON *record, struct saved_stderr *saved)
 {
 	const cJSON *last = json_object(record, "last");
 
 	if (!last || json_is(last, "result", "ok"))
 		return;
-	if (kept && is_of_run(kept, last))
-		run_print(inquiry, record, kept, false);
-	else if (kept && failed_earlier(record) && is_unresolved(kept, inquiry, record))
-		run_print(inquiry, record, kept, true);
+	if (saved && is_of_run(saved, last))
+		run_print(query, record, saved, false);
+	else if (saved && failed_earlier(record) && is_unresolved(saved, query, record))
+		run_print(query, record, saved, true);
 	else if (json_true(record, "trouble"))
-		place_print(inquiry, record);
+		place_print(query, record);
 }
 
 void why_output_print(
 	const struct mount *mount, const struct reasons *reasons, const cJSON *records)
 {
-	struct inquiry inquiry = {.mount = mount, .reasons = reasons, .records = records};
-	struct kept kept;
+	struct output_query query = {.mount = mount, .reasons = reasons, .records = records};
+	struct saved_stderr saved;
 
 	if (!cJSON_IsArray(cJSON_GetObjectItemCaseSensitive(records, "jobs")))
 		return;
-	char *text = timed_call(kept_fetch, &inquiry);
-	const bool found = text && kept_parse(&kept, text);
+	char *text = timed_call(saved_stderr_fetch, &query);
+	const bool found = text && saved_stderr_parse(&saved, text);
 
-	inquiry.homeless = text && strcmp(text, HOMELESS) == 0;
+	query.homeless = text && strcmp(text, HOMELESS) == 0;
 	free(text);
 	json_each(record, records, "jobs")
 		if (json_is(record, "name", reasons->name) && json_object(record, "watch"))
-			record_print(&inquiry, record, found ? &kept : NULL);
+			record_print(&query, record, found ? &saved : NULL);
 }

@@ -9,7 +9,7 @@
 #define ID_FACTOR 0x9e3779b97f4a7c15 /* any large odd number */
 
 /* The batches that the sessions of one boot have lived through. */
-struct life {
+struct boot_span {
 	uint64_t joined, applied;
 };
 
@@ -55,19 +55,19 @@ bool boot_is_copy(
 	return false;
 }
 
-static struct life life_of(const struct machine *machine, const struct host_card *card)
+static struct boot_span boot_span_of(const struct machine *machine, const struct host_card *card)
 {
-	struct life life = {UINT64_MAX, 0};
+	struct boot_span span = {UINT64_MAX, 0};
 
 	sessions_with(session, machine, BY_HOST, card->id) {
 		if (!card_same_boot(&session->card, card))
 			continue;
-		if (life.joined > session->joined)
-			life.joined = session->joined;
-		if (life.applied < session->report.applied)
-			life.applied = session->report.applied;
+		if (span.joined > session->joined)
+			span.joined = session->joined;
+		if (span.applied < session->report.applied)
+			span.applied = session->report.applied;
 	}
-	return life;
+	return span;
 }
 
 static void clone_part(
@@ -84,13 +84,13 @@ static void clone_part(
 /* Returns the oldest session of another boot that has run at the same time as the sender's, or NULL. */
 static const struct session *twin_of(const struct machine *machine, const struct session *sender)
 {
-	const struct life own = life_of(machine, &sender->card);
+	const struct boot_span own = boot_span_of(machine, &sender->card);
 	const struct session *twin = NULL;
 
 	sessions_with(other, machine, BY_HOST, sender->card.id) {
 		if (other->card.boot == sender->card.boot)
 			continue;
-		const struct life theirs = life_of(machine, &other->card);
+		const struct boot_span theirs = boot_span_of(machine, &other->card);
 
 		if (!(own.applied < theirs.joined || theirs.applied < own.joined))
 			twin = other;
@@ -102,7 +102,8 @@ static const struct session *twin_of(const struct machine *machine, const struct
 void boots_compare(struct machine *machine, const struct session *sender)
 {
 	for (const struct session *twin; (twin = twin_of(machine, sender));) {
-		if (life_of(machine, &sender->card).joined < life_of(machine, &twin->card).joined) {
+		if (boot_span_of(machine, &sender->card).joined <
+			boot_span_of(machine, &twin->card).joined) {
 			clone_part(machine, &sender->card, twin->card);
 		} else {
 			clone_part(machine, &twin->card, sender->card);

@@ -89,14 +89,14 @@ static enum err contents_edit(
 		proposal->edit == EDIT_TRUNCATE, proposal->offset, proposal->data.len);
 	const struct change change = {.node = node->number, .size = span.size};
 	const enum err err = change_may_write(machine->engine, node->number, change.size);
-	struct change tame;
+	struct change clear_setid;
 
 	if (file_fenced(machine->engine, who->process.host, &proposal->event.locker))
 		return ERR_FENCED;
 	if (err != OK)
 		return err;
-	if (write_tames(node, who->uid, &tame))
-		machine_change(machine, who, RECORD_CHANGE, &tame);
+	if (write_clears_setid(node, who->uid, &clear_setid))
+		machine_change(machine, who, RECORD_CHANGE, &clear_setid);
 	if (machine->starved || !contents_resize(machine, node, node->size, change.size))
 		return ERR_NO_MEMORY;
 	edit_note(machine, node, span.from, proposal->data.len);

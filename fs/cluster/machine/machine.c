@@ -37,7 +37,7 @@ void machine_destroy(struct machine *machine)
 	}
 	array_finish(&machine->sessions);
 	array_finish(&machine->tombstones);
-	array_finish(&machine->recalls);
+	array_finish(&machine->pending_breaks);
 	array_finish(&machine->delete_pending);
 	text_finish(&machine->line);
 	array_finish(&machine->series.ranges);
@@ -48,11 +48,11 @@ void machine_destroy(struct machine *machine)
 	free(machine);
 }
 
-static const struct recall *recall_find(const struct machine *machine, uint64_t claim)
+static const struct pending_break *pending_break_find(const struct machine *machine, uint64_t claim)
 {
-	array_each(recall, &machine->recalls)
-		if (recall->claim == claim)
-			return recall;
+	array_each(pending, &machine->pending_breaks)
+		if (pending->claim == claim)
+			return pending;
 	return NULL;
 }
 
@@ -60,24 +60,25 @@ static const struct recall *recall_find(const struct machine *machine, uint64_t 
 static struct outcome break_apply(struct machine *machine, struct event *event)
 {
 	const struct outcome outcome = machine_step(machine, event);
-	const struct recall recall = {.claim = outcome.value,
+	const struct pending_break pending = {.claim = outcome.value,
 		.uid = event->who.uid,
 		.host = event->who.process.host,
 		.pid = event->who.process.pid};
 
-	if (outcome.err == OK && !recall_find(machine, recall.claim))
-		array_add(&machine->recalls, recall);
-	machine->starved |= machine->recalls.failed;
+	if (outcome.err == OK && !pending_break_find(machine, pending.claim))
+		array_add(&machine->pending_breaks, pending);
+	machine->starved |= machine->pending_breaks.failed;
 	return outcome;
 }
 
 static struct outcome yield_apply(struct machine *machine, struct event *event)
 {
-	const struct recall *recall = recall_find(machine, event->id);
+	const struct pending_break *pending = pending_break_find(machine, event->id);
 
-	event->who = recall ? (struct actor){.process = {.pid = recall->pid, .host = recall->host},
-				      .uid = recall->uid}
-			    : (struct actor){0};
+	event->who = pending
+		? (struct actor){.process = {.pid = pending->pid, .host = pending->host},
+			  .uid = pending->uid}
+		: (struct actor){0};
 	return machine_step(machine, event);
 }
 
@@ -94,15 +95,15 @@ static struct outcome import_step(struct machine *machine, struct event *event)
 	return outcome;
 }
 
-/* Forgets the recalls of holds that have ended. */
-static void recalls_prune(struct machine *machine)
+/* Forgets the pending breaks of holds that have ended. */
+static void pending_breaks_prune(struct machine *machine)
 {
 	size_t left = 0;
 
-	array_each(recall, &machine->recalls)
-		if (engine_holds(machine->engine, recall->claim))
-			machine->recalls.at[left++] = *recall;
-	machine->recalls.count = left;
+	array_each(pending, &machine->pending_breaks)
+		if (engine_holds(machine->engine, pending->claim))
+			machine->pending_breaks.at[left++] = *pending;
+	machine->pending_breaks.count = left;
 }
 
 /* Returns true if a host may act on a claim by its id. A lease belongs to no host. */
@@ -217,7 +218,7 @@ static void batch_apply(struct machine *machine, struct session *sender, const s
 	if (sender && batch->kind == BATCH_LEAVE)
 		session_end(machine, sender, "left");
 	machine_step(machine, &(struct event){.kind = EVENT_TICK});
-	recalls_prune(machine);
+	pending_breaks_prune(machine);
 	delete_pending_sweep(machine);
 	tombstones_prune(machine);
 	rules_raise(machine);

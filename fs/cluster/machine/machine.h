@@ -90,7 +90,7 @@ struct beat {
 
 /* Says whether a session's host was late with its signs of life, as last reported in a batch by a host that scans the
  * beats. Used only for the status. */
-struct told {
+struct beat_report {
 	/* When this host applied the last batch with the results of a beat scan, on CLOCK_BOOTTIME. 0 if there has been
 	 * no such batch since the session's own last batch. */
 	uint64_t at_ns;
@@ -140,14 +140,14 @@ struct session {
 	 * replicated state. */
 	uint64_t heard_ns; /* this host's CLOCK_BOOTTIME when it applied the session's last batch */
 	struct beat beat;
-	struct told told;
+	struct beat_report beat_report;
 	/* Compares the audit log of the session's host with this host's. `agrees` is the last batch number at which the
 	 * two matched. `differs` is the batch number since which they differ, or 0 if they match. */
 	uint64_t agrees, differs;
 };
 
 /* A pending request to break a hold. The hold ends only after the holder's host has notified the holding process. */
-struct recall {
+struct pending_break {
 	uint64_t claim;
 	uint32_t uid, host; /* user and host of the process that asked for the break */
 	int32_t pid;
@@ -202,7 +202,7 @@ struct machine {
 	 * before its host had applied this batch is rejected, since it could be a delayed duplicate of the forgotten
 	 * session's join. */
 	uint64_t forgotten;
-	ARRAY(struct recall) recalls;
+	ARRAY(struct pending_break) pending_breaks;
 	/* Files awaiting deletion: unlinked files, and files in run/ of a host that rebooted or was ephemeral. Opens are not
 	 * in the log, so a file stays until every host has seen it marked for deletion and has reported it as closed. */
 	ARRAY(struct node *) delete_pending;
@@ -336,7 +336,7 @@ const struct tombstone *tombstone_find(const struct machine *machine, struct ses
  * after batch number `ended`. A joining host uses this to count the hosts that left without confirming its join. */
 unsigned tombstones_count(const struct machine *machine, uint64_t joined, uint64_t ended);
 
-/* roster.c */
+/* session_lifecycle.c */
 
 /* Returns true if `session` is an elder: one of the ELDERS oldest live sessions that are not superseded. Only elders
  * commit batches while idle. In version 1 of the protocol, every live session is an elder. */

@@ -40,8 +40,8 @@ static void session_use(void *machine, uint32_t number)
 /* Marks the sessions whose name a line that is still to come will have. */
 static void authors_use(struct machine *machine)
 {
-	array_each(recall, &machine->recalls)
-		session_use(machine, recall->host);
+	array_each(pending, &machine->pending_breaks)
+		session_use(machine, pending->host);
 	for (const struct node *node = node_after(machine->engine, NODE_ROOTS); node;
 		node = node_after(machine->engine, node->number))
 		if (node->changes)

@@ -111,12 +111,12 @@ static void session_pack(struct pack *pack, struct session *session)
 	}
 }
 
-static void recall_pack(struct pack *pack, struct recall *recall)
+static void pending_break_pack(struct pack *pack, struct pending_break *pending)
 {
-	PACK(pack, recall->claim);
-	PACK(pack, recall->uid);
-	PACK(pack, recall->host);
-	PACK(pack, recall->pid);
+	PACK(pack, pending->claim);
+	PACK(pack, pending->uid);
+	PACK(pack, pending->host);
+	PACK(pack, pending->pid);
 }
 
 /* A delta has its files apart. */
@@ -263,9 +263,9 @@ static void machine_pack(struct pack *pack, struct machine *machine, bool delta)
 	array_pack(pack, &machine->sessions);
 	array_each(session, &machine->sessions)
 		session_pack(pack, session);
-	array_pack(pack, &machine->recalls);
-	array_each(recall, &machine->recalls)
-		recall_pack(pack, recall);
+	array_pack(pack, &machine->pending_breaks);
+	array_each(pending, &machine->pending_breaks)
+		pending_break_pack(pack, pending);
 	engine_pack(pack, machine, delta);
 	files_pack(pack, machine, delta);
 	if (delta) {

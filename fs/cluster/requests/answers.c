@@ -102,7 +102,7 @@ void ticket_give(struct cluster *cluster, struct ticket *ticket)
 		answer.err = ERR_LOST;
 	if (ticket->kind == EVENT_ACQUIRE && answer.err == OK && !ticket->on_file) {
 		ticket->claim = answer.id;
-		gather_grant(cluster, answer.id);
+		batch_delay_grant(cluster, answer.id);
 		ticket_set_state(cluster, ticket, TICKET_HOLDING);
 		hold_arm(cluster, ticket);
 	} else {
@@ -200,14 +200,14 @@ static void ticket_fire(struct cluster *cluster, struct ticket *ticket)
 		hold_give_up(cluster, ticket->claim);
 }
 
-static void recalls_yield(struct cluster *cluster)
+static void pending_breaks_yield(struct cluster *cluster)
 {
-	array_each(recall, &cluster->machine->recalls) {
-		if (claim_host(recall->claim) != cluster->own.number || recall->yielded ||
+	array_each(pending, &cluster->machine->pending_breaks) {
+		if (claim_host(pending->claim) != cluster->own.number || pending->yielded ||
 			!own_may_grant(cluster))
 			continue;
-		recall->yielded = true;
-		hold_give_up(cluster, recall->claim);
+		pending->yielded = true;
+		hold_give_up(cluster, pending->claim);
 	}
 }
 
@@ -221,7 +221,7 @@ bool tickets_run(struct cluster *cluster)
 		if (is_ripe(cluster, container_of(item, struct ticket, line)))
 			ticket_give(cluster, container_of(item, struct ticket, line));
 	rivals_run(cluster);
-	recalls_yield(cluster);
+	pending_breaks_yield(cluster);
 	while ((id = host_notice(cluster->machine->engine)))
 		if ((hold = ticket_of_hold(cluster, id)))
 			cluster->ops.notice(cluster->ops.context, hold->request);

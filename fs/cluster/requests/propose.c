@@ -110,7 +110,7 @@ static enum err proposal_queue(struct cluster *cluster, const struct proposal *p
 		race_begin(cluster, ticket, proposal);
 	if (hold && event->kind == EVENT_RENEW)
 		hold->renewals++;
-	gather_propose(cluster, event, first);
+	batch_delay_propose(cluster, event, first);
 	return OK;
 }
 

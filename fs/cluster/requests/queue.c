@@ -152,7 +152,7 @@ void tickets_push(struct cluster *cluster, const struct event *event)
 	}
 	list_remove(&ticket->line);
 	list_add_before(cluster->requests->queue.next, &ticket->line);
-	cluster->requests->gather.due_ns = 0;
+	cluster->requests->batch_delay.due_ns = 0;
 }
 
 bool tickets_are_ready(const struct cluster *cluster)
@@ -162,7 +162,7 @@ bool tickets_are_ready(const struct cluster *cluster)
 
 bool tickets_are_due(struct cluster *cluster)
 {
-	return tickets_are_ready(cluster) && gather_is_over(cluster);
+	return tickets_are_ready(cluster) && batch_delay_is_over(cluster);
 }
 
 bool tickets_are_waiting(const struct cluster *cluster)
@@ -198,7 +198,7 @@ bool tickets_take(struct cluster *cluster, size_t size, struct text *proposals)
 {
 	bool silent = false;
 
-	cluster->requests->gather.awaited = 0;
+	cluster->requests->batch_delay.awaited = 0;
 	while (size > 0) {
 		struct ticket *ticket =
 			container_of(cluster->requests->queue.next, struct ticket, line);

@@ -181,5 +181,5 @@ void tickets_lose(struct cluster *cluster)
 		if (!ticket->request && (ticket->claim || ticket->kind == EVENT_UNLOCK))
 			ticket_destroy(cluster, ticket);
 	}
-	cluster->requests->gather.due_ns = 0;
+	cluster->requests->batch_delay.due_ns = 0;
 }

@@ -72,7 +72,7 @@ struct ticket {
 };
 
 /* Delays the next batch briefly, so that more proposals can share one commit. */
-struct gather {
+struct batch_delay {
 	/* The time until which a release that is not urgent stays queued, so that it can share a batch with the next
 	 * request. 0 if nothing is being delayed. */
 	uint64_t due_ns;
@@ -118,7 +118,7 @@ struct requests {
 	struct handles {
 		ARRAY(uint64_t);
 	} handles;
-	struct gather gather;
+	struct batch_delay batch_delay;
 	struct rivals rivals;
 	/* `waiting` counts the sent claims that may wait for a busy lock and have no outcome yet. `silent` counts the
 	 * tickets for which no process expects an answer. */
@@ -179,14 +179,14 @@ void rivals_run(struct cluster *cluster);
 
 /* After the grant of hold `id`, delays the next batch briefly: the new holder will probably send another request. Does
  * nothing if a process waits for the lock. */
-void gather_grant(struct cluster *cluster, uint64_t id);
+void batch_delay_grant(struct cluster *cluster, uint64_t id);
 
 /* Decides whether to delay the next batch to collect more proposals, now that `event` has been queued. `first` is true
  * if the queue was empty before. */
-void gather_propose(struct cluster *cluster, const struct event *event, bool first);
+void batch_delay_propose(struct cluster *cluster, const struct event *event, bool first);
 
 /* Returns true if the host should stop collecting proposals for the next batch, and send it. */
-bool gather_is_over(struct cluster *cluster);
+bool batch_delay_is_over(struct cluster *cluster);
 
 /* Delays the answer to `request` until this host has applied every batch committed so far, so that the process sees current
  * state. The request fails if that takes too long, or at once if `outage` is OUTAGE_ALL (etcd answers nothing). Returns OK

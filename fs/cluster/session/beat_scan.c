@@ -39,7 +39,7 @@ static bool is_overdue(const struct cluster *cluster, const struct session *sess
 /* Returns true if another elder will soon count as silent, unless it has sent a beat. Rule "load-beat". */
 static bool is_late(struct cluster *cluster, const struct session *session)
 {
-	const uint64_t known_ns = MAX(session->heard_ns, session->told.at_ns);
+	const uint64_t known_ns = MAX(session->heard_ns, session->beat_report.at_ns);
 
 	return session->number != cluster->own.number &&
 		is_due(cluster, known_ns + session->card.ttl_ms * MS * 2 / 5) &&
@@ -95,16 +95,16 @@ void beat_scan_note(struct cluster *cluster, const struct batch *batch)
 		return;
 	pack_number(&pack, 0, UINT64_MAX);
 	sessions_each(session, cluster->machine)
-		session->told = (struct told){.at_ns = cluster->now.boot_ns};
+		session->beat_report = (struct beat_report){.at_ns = cluster->now.boot_ns};
 	while (pack_has_more(&pack)) {
-		struct told told = {.at_ns = cluster->now.boot_ns};
+		struct beat_report beat_report = {.at_ns = cluster->now.boot_ns};
 		struct session *session = session_numbered(
 			cluster->machine, (uint32_t)pack_number(&pack, 0, UINT32_MAX));
 
-		PACK_UP_TO(&pack, told.overdue_ms, CLOCK_MAX / MS);
-		PACK(&pack, told.applied);
+		PACK_UP_TO(&pack, beat_report.overdue_ms, CLOCK_MAX / MS);
+		PACK(&pack, beat_report.applied);
 		if (session && session->last <= batch->report.applied)
-			session->told = told;
+			session->beat_report = beat_report;
 	}
 }
 
@@ -172,7 +172,7 @@ static void read_finish(struct cluster *cluster, const struct session *own)
 	sessions_each(session, cluster->machine) {
 		if (session->beat.read != beat_scan->reads)
 			beat_note(cluster, session, (struct beat){0});
-		news |= is_overdue(cluster, session) != (session->told.overdue_ms != 0);
+		news |= is_overdue(cluster, session) != (session->beat_report.overdue_ms != 0);
 		loading |= session_beat(session).version && is_late(cluster, session);
 	}
 	beat_scan->ended_ns = cluster->now.boot_ns;

@@ -35,7 +35,7 @@ static void store_end(struct cluster *cluster)
 void checkpoint_drop(struct cluster *cluster)
 {
 	store_end(cluster);
-	cluster->upkeep->cut.retry_call.id = 0;
+	cluster->upkeep->trim.retry_call.id = 0;
 }
 
 void checkpoint_damaged(struct cluster *cluster)
@@ -113,7 +113,7 @@ static void checkpoint_compute(struct cluster *cluster, const struct session *se
 static void switch_end(struct cluster *cluster)
 {
 	store_end(cluster);
-	cut_begin(cluster);
+	log_trim_begin(cluster);
 }
 
 /* The watch may be faster than the reply to the switch. */

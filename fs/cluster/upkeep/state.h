@@ -39,7 +39,7 @@ struct writer {
 };
 
 /* Deletes old batches from etcd after a checkpoint has replaced them. */
-struct cut {
+struct log_trim {
 	struct retry_call retry_call;
 	/* The checkpoint pointer as this host wrote it. The deletion takes effect only if etcd still has this value. */
 	char pointer[POINTER_ROOM];
@@ -86,7 +86,7 @@ struct migration {
 
 struct upkeep {
 	struct writer writer;
-	struct cut cut;
+	struct log_trim trim;
 	struct compaction compaction;
 	struct quota quota;
 	struct migration migration;
@@ -104,13 +104,13 @@ void checkpoint_shrink(struct cluster *cluster);
 void checkpoint_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void checkpoint_run(struct cluster *cluster);
 
-/* cut.c */
+/* log_trim.c */
 
 /* Starts deleting the old batches that are no longer needed, now that this host has stored a checkpoint. */
-void cut_begin(struct cluster *cluster);
+void log_trim_begin(struct cluster *cluster);
 
-void cut_receive(struct cluster *cluster, const struct etcd_reply *reply);
-void cut_run(struct cluster *cluster);
+void log_trim_receive(struct cluster *cluster, const struct etcd_reply *reply);
+void log_trim_run(struct cluster *cluster);
 
 /* compaction.c */
 

@@ -19,8 +19,8 @@ void upkeep_receive(struct cluster *cluster, const struct etcd_reply *reply)
 
 	if (retry_call_ends(cluster, &upkeep->compaction.retry_call, reply))
 		compaction_receive(cluster, reply);
-	else if (retry_call_ends(cluster, &upkeep->cut.retry_call, reply))
-		cut_receive(cluster, reply);
+	else if (retry_call_ends(cluster, &upkeep->trim.retry_call, reply))
+		log_trim_receive(cluster, reply);
 	else if (retry_call_ends(cluster, &upkeep->quota.retry_call, reply))
 		quota_receive(cluster, reply);
 	else if (retry_call_ends(cluster, &upkeep->writer.retry_call, reply))
@@ -32,14 +32,14 @@ void upkeep_receive(struct cluster *cluster, const struct etcd_reply *reply)
 void upkeep_run(struct cluster *cluster)
 {
 	checkpoint_run(cluster);
-	cut_run(cluster);
+	log_trim_run(cluster);
 	compaction_run(cluster);
 	quota_run(cluster);
 }
 
 bool upkeep_is_busy(const struct cluster *cluster)
 {
-	return checkpoint_is_busy(cluster) || cluster->upkeep->cut.retry_call.id;
+	return checkpoint_is_busy(cluster) || cluster->upkeep->trim.retry_call.id;
 }
 
 void upkeep_figures(const struct cluster *cluster, struct cluster_figures *figures)

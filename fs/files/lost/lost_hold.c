@@ -10,7 +10,7 @@
 #define FAMILY_MAX 64 /* generations that are searched for an opener */
 
 /* What /proc shows of a rival. It is read at the first conflict. */
-struct sight {
+struct rival_info {
 	struct process_id family[FAMILY_MAX];
 	uint64_t inodes[FILES_MAX];
 	size_t relatives;
@@ -125,18 +125,18 @@ bool note_name(
 /* Returns true if a rival has the descriptor of a lost hold. /proc shows only its file, which other holds may share. Then the
  * opener decides, unless the rival has as many descriptors as the file has holds. */
 static bool is_own(
-	const struct daemon *daemon, const struct sight *sight, const struct lock_note *note)
+	const struct daemon *daemon, const struct rival_info *info, const struct lock_note *note)
 {
 	const struct inode *inode = inode_of(daemon, note->fh);
 	bool descends = note->process.pid <= 0;
 	int descriptors = 0;
 
-	for (size_t i = 0; i < sight->relatives; i++)
-		descends |= process_same(sight->family[i], note->process);
-	if (sight->files < 0 || !inode)
+	for (size_t i = 0; i < info->relatives; i++)
+		descends |= process_same(info->family[i], note->process);
+	if (info->files < 0 || !inode)
 		return descends;
-	for (int i = 0; i < sight->files; i++)
-		descriptors += sight->inodes[i] == inode_shown(inode);
+	for (int i = 0; i < info->files; i++)
+		descriptors += info->inodes[i] == inode_shown(inode);
 	if (descriptors == 0 || descends)
 		return descriptors > 0;
 	list_each(item, following, &inode->holds)
@@ -145,20 +145,21 @@ static bool is_own(
 	return true;
 }
 
-static void sight_read(const struct daemon *daemon, struct rival *rival, struct sight *sight)
+static void rival_info_read(
+	const struct daemon *daemon, struct rival *rival, struct rival_info *info)
 {
 	struct note_key at = {.file = NOTE_NAMED};
 
-	sight->relatives = process_family(rival->tid, sight->family, FAMILY_MAX);
-	sight->files = sight->relatives ? proc_descriptors(sight->family[0], daemon->orphans.device,
-						  sight->inodes, FILES_MAX)
-					: -1;
-	sight->known = true;
+	info->relatives = process_family(rival->tid, info->family, FAMILY_MAX);
+	info->files = info->relatives
+		? proc_descriptors(info->family[0], daemon->orphans.device, info->inodes, FILES_MAX)
+		: -1;
+	info->known = true;
 	rival->stranger = true;
 	for (const union carry_entry *entry; (entry = lost_next(daemon, &at, UINT64_MAX));) {
 		const struct lock_note note = note_read(entry);
 
-		if (is_own(daemon, sight, &note))
+		if (is_own(daemon, info, &note))
 			rival->stranger = false;
 	}
 }
@@ -194,8 +195,8 @@ static bool gets_slot(const struct daemon *daemon, const struct rival *rival, co
 
 /* Finds a lost hold on the n-th of a rival's names. In a pool it must have one of the rival's numbers, or this host's holds must
  * leave too few slots. */
-static bool name_is_barred(const struct daemon *daemon, struct rival *rival, struct sight *sight,
-	const char *name, uint32_t n, struct lock_note *found)
+static bool name_is_barred(const struct daemon *daemon, struct rival *rival,
+	struct rival_info *info, const char *name, uint32_t n, struct lock_note *found)
 {
 	const struct spec *spec = rival->spec;
 	struct note_key at = {.file = name_key(name)};
@@ -206,9 +207,9 @@ static bool name_is_barred(const struct daemon *daemon, struct rival *rival, str
 
 		if (note.shared && spec->mode == MODE_SHARED)
 			continue;
-		if (!rival->stranger && !sight->known)
-			sight_read(daemon, rival, sight);
-		if (!rival->stranger && is_own(daemon, sight, &note))
+		if (!rival->stranger && !info->known)
+			rival_info_read(daemon, rival, info);
+		if (!rival->stranger && is_own(daemon, info, &note))
 			continue;
 		*found = note;
 		lost += note.take;
@@ -223,10 +224,10 @@ bool lost_hold_find(const struct daemon *daemon, struct rival *rival, struct loc
 {
 	const char *names = rival->spec->names;
 	char name[NAME_MAX_LEN + 1];
-	struct sight sight = {0};
+	struct rival_info info = {0};
 
 	for (uint32_t n = 0; names_next(&names, name); n++)
-		if (name_is_barred(daemon, rival, &sight, name, n, found))
+		if (name_is_barred(daemon, rival, &info, name, n, found))
 			return true;
 	return false;
 }

@@ -199,7 +199,7 @@ void plain_edit(struct daemon *daemon, fuse_req_t req, struct plain_request *req
 	const struct node *node, const struct handle *handle, struct proposal *edit)
 {
 	const struct change change = {.node = node->number};
-	struct change tame;
+	struct change clear_setid;
 
 	edit->event.kind = EVENT_WRITE;
 	edit->event.change = &change;
@@ -209,5 +209,6 @@ void plain_edit(struct daemon *daemon, fuse_req_t req, struct plain_request *req
 	request->edits = edit->edit != EDIT_OPEN;
 	if ((request = request_begin(daemon, req, request, node, &edit->event)))
 		request_send(daemon, request, edit,
-			request->files->waits || write_tames(node, fuse_req_ctx(req)->uid, &tame));
+			request->files->waits ||
+				write_clears_setid(node, fuse_req_ctx(req)->uid, &clear_setid));
 }

@@ -70,7 +70,7 @@ static const char *escape_end(const char *at, const char *end)
 }
 
 /* A carriage return starts the line anew. So do NULs, which fill the hole that a truncation leaves. */
-static void line_make(char out[KEPT_LINE], const char *at, const char *end)
+static void line_make(char out[SAVED_STDERR_LINE], const char *at, const char *end)
 {
 	size_t len = 0;
 
@@ -83,7 +83,7 @@ static void line_make(char out[KEPT_LINE], const char *at, const char *end)
 			if (anew)
 				len = 0;
 			anew = false;
-			if (len < KEPT_LINE - 1)
+			if (len < SAVED_STDERR_LINE - 1)
 				out[len++] = *at == '\t' ? ' ' : *at;
 		}
 	}
@@ -93,12 +93,12 @@ static void line_make(char out[KEPT_LINE], const char *at, const char *end)
 	text_clean(out);
 }
 
-void last_lines_pick(char out[KEPT_TEXT], const char *data, size_t len, const char *names)
+void last_lines_pick(char out[SAVED_STDERR_TEXT], const char *data, size_t len, const char *names)
 {
-	char lines[KEPT_LINES][KEPT_LINE];
+	char lines[SAVED_STDERR_LINES][SAVED_STDERR_LINE];
 	size_t count = 0;
 
-	while (len > 0 && count < KEPT_LINES) {
+	while (len > 0 && count < SAVED_STDERR_LINES) {
 		const char *newline = memrchr(data, '\n', len);
 		const char *line = newline ? newline + 1 : data;
 
@@ -109,5 +109,5 @@ void last_lines_pick(char out[KEPT_TEXT], const char *data, size_t len, const ch
 	}
 	*out = '\0';
 	while (count > 0)
-		text_append(out, KEPT_TEXT, "%s\n", lines[--count]);
+		text_append(out, SAVED_STDERR_TEXT, "%s\n", lines[--count]);
 }

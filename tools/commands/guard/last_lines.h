@@ -4,11 +4,11 @@
 
 #include <stddef.h>
 
-#include "client/kept.h"
+#include "client/saved_stderr.h"
 
 /* Copies the last non-empty lines of a job's output `data` to `out`, as a terminal would show them, but without colours.
  * It leaves out refusals of the locks `names`, such as "lokt: a is held by …", which another guard wrote to the same
  * file. */
-void last_lines_pick(char out[KEPT_TEXT], const char *data, size_t len, const char *names);
+void last_lines_pick(char out[SAVED_STDERR_TEXT], const char *data, size_t len, const char *names);
 
 #endif

@@ -17,7 +17,7 @@
 #include "base/output.h"
 #include "child.h"
 #include "client/caller.h"
-#include "client/kept.h"
+#include "client/saved_stderr.h"
 #include "client/records.h"
 #include "client/request.h"
 #include "client/timed_call.h"
@@ -82,7 +82,7 @@ static int error_open(void)
 	return open(OWN_FILE, O_RDONLY | O_CLOEXEC);
 }
 
-static enum sink lines_read(char lines[KEPT_TEXT], struct tail tail, const char *names)
+static enum sink lines_read(char lines[SAVED_STDERR_TEXT], struct tail tail, const char *names)
 {
 	if (tail.to <= tail.from)
 		return tail.to < tail.from ? SINK_CUT : SINK_STILL;
@@ -102,14 +102,14 @@ static enum sink lines_read(char lines[KEPT_TEXT], struct tail tail, const char 
 	return len == (ssize_t)size ? SINK_FILE : SINK_CUT;
 }
 
-static void file_read(struct kept *kept, const struct failure *failure)
+static void file_read(struct saved_stderr *saved, const struct failure *failure)
 {
 	struct stat st;
 
 	if (fstat(STDERR_FILENO, &st) == 0 && st.st_nlink > 0 &&
-		readlink(OWN_FILE, kept->file, sizeof(kept->file) - 1) > 0)
-		text_clean(kept->file);
-	kept->sink = lines_read(kept->lines, failure->tail, failure->duty->request->names);
+		readlink(OWN_FILE, saved->file, sizeof(saved->file) - 1) > 0)
+		text_clean(saved->file);
+	saved->sink = lines_read(saved->lines, failure->tail, failure->duty->request->names);
 }
 
 static bool is_watched(const struct mount *mount, const char *name, int64_t uid)
@@ -134,9 +134,9 @@ static char *failure_keep(const void *data)
 {
 	const struct failure *failure = data;
 	const struct duty *duty = failure->duty;
-	struct kept kept = {
+	struct saved_stderr saved = {
 		.token = duty->hold.token, .start_ms = start_find(duty), .sink = sink_find()};
-	bool unread = kept.sink == SINK_FILE;
+	bool unread = saved.sink == SINK_FILE;
 	char name[NAME_MAX_LEN + 1];
 	struct caller caller;
 
@@ -146,9 +146,9 @@ static char *failure_keep(const void *data)
 		if (!is_watched(duty->mount, name, caller.uid))
 			continue;
 		if (unread)
-			file_read(&kept, failure);
+			file_read(&saved, failure);
 		unread = false;
-		kept_write(&kept, duty->mount, name);
+		saved_stderr_write(&saved, duty->mount, name);
 	}
 	return strdup("");
 }

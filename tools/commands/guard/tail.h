@@ -1,5 +1,5 @@
 /* Saves the last lines of a failed job's error output. They are read back from guard's standard error, if that is a file.
- * client/kept.h says where they are stored. */
+ * client/saved_stderr.h says where they are stored. */
 #ifndef TOOLS_TAIL_H
 #define TOOLS_TAIL_H
 

@@ -12,7 +12,7 @@
 #include "base/user.h"
 #include "client/cluster.h"
 #include "client/declared.h"
-#include "client/kept.h"
+#include "client/saved_stderr.h"
 #include "client/mount.h"
 #include "client/records.h"
 #include "client/timed_call.h"
@@ -130,12 +130,12 @@ struct forgotten_job {
 	const char *name;
 };
 
-/* For timed_call(): removes the caller's kept lines, which may hold a secret. */
+/* For timed_call(): removes the caller's saved lines, which may hold a secret. */
 static char *lines_forget(const void *data)
 {
 	const struct forgotten_job *job = data;
 
-	kept_remove(job->mount, job->name);
+	saved_stderr_remove(job->mount, job->name);
 	return strdup("");
 }
 

@@ -24,7 +24,7 @@
 #include "page/page.h"
 #include "print.h"
 
-struct question {
+struct jobs_options {
 	const char *where, *user;
 	struct job_change change;
 	bool all, json, html, forget, trouble;
@@ -47,83 +47,83 @@ static int pattern_accept(const struct args *args, const char *pattern)
 }
 
 /* Checks --html, and parses --since. Returns CODE_OK, or CODE_USAGE after a message. */
-static int html_check(struct question *question, struct args *args)
+static int html_check(struct jobs_options *options, struct args *args)
 {
-	if (question->html && (question->json || question->trouble))
+	if (options->html && (options->json || options->trouble))
 		return args_refuse(args, "--html prints the whole board as a page; leave out --%s",
-			question->json ? "json" : "trouble");
-	if (!question->since)
+			options->json ? "json" : "trouble");
+	if (!options->since)
 		return CODE_OK;
-	if (!question->html)
+	if (!options->html)
 		return args_refuse(
 			args, "--since sets where the page's timeline begins; add --html");
-	if (!since_take(args, question->where, &question->since_ms))
+	if (!since_take(args, options->where, &options->since_ms))
 		return CODE_USAGE;
-	if (question->since_ms > moment_now_ms())
+	if (options->since_ms > moment_now_ms())
 		return args_refuse(args, "--since is in the future; give a past time, such as 7d");
 	return CODE_OK;
 }
 
 /* Checks --ack and --forget, and parses --user. Returns CODE_OK, or CODE_USAGE after a message. */
-static int change_check(struct question *question, const struct args *args)
+static int change_check(struct jobs_options *options, const struct args *args)
 {
-	const bool ack = question->change.ack;
+	const bool ack = options->change.ack;
 	const char *flag = ack ? "--ack" : "--forget";
 
-	if (!ack && !question->forget)
-		return question->user ? args_refuse(args, "--user is for --ack and --forget")
-				      : CODE_OK;
-	if (question->all || question->json || question->html || question->trouble ||
-		(ack && question->forget))
+	if (!ack && !options->forget)
+		return options->user ? args_refuse(args, "--user is for --ack and --forget")
+				     : CODE_OK;
+	if (options->all || options->json || options->html || options->trouble ||
+		(ack && options->forget))
 		return args_refuse(args, "%s takes only names, and no other flag but --user", flag);
-	if (question->count == 0)
+	if (options->count == 0)
 		return args_refuse(args, "missing NAME after %s", flag);
-	for (int i = 0; i < question->count; i++)
-		if (strchr(question->patterns[i], '*'))
-			return args_refuse(args, "%s takes whole names, not '%s'", flag,
-				question->patterns[i]);
-	if (question->user && !user_take(args, question->user, &question->change.uid))
+	for (int i = 0; i < options->count; i++)
+		if (strchr(options->patterns[i], '*'))
+			return args_refuse(
+				args, "%s takes whole names, not '%s'", flag, options->patterns[i]);
+	if (options->user && !user_take(args, options->user, &options->change.uid))
 		return CODE_USAGE;
 	return CODE_OK;
 }
 
-static int question_check(struct question *question, struct args *args)
+static int jobs_options_check(struct jobs_options *options, struct args *args)
 {
-	if (html_check(question, args) != CODE_OK)
+	if (html_check(options, args) != CODE_OK)
 		return CODE_USAGE;
-	question->patterns = args->operands;
-	question->count = args->noperands;
-	if (change_check(question, args) != CODE_OK)
+	options->patterns = args->operands;
+	options->count = args->noperands;
+	if (change_check(options, args) != CODE_OK)
 		return CODE_USAGE;
-	if (question->all && question->trouble)
+	if (options->all && options->trouble)
 		return args_refuse(args, "--trouble checks all watches anyway; leave out --all");
-	for (int i = 0; i < question->count; i++)
-		if (pattern_accept(args, question->patterns[i]) != CODE_OK)
+	for (int i = 0; i < options->count; i++)
+		if (pattern_accept(args, options->patterns[i]) != CODE_OK)
 			return CODE_USAGE;
 	return CODE_OK;
 }
 
-static bool question_parse(struct question *question, int argc, char **argv, int *code)
+static bool jobs_options_parse(struct jobs_options *options, int argc, char **argv, int *code)
 {
 	const struct flag flags[] = {
-		{FLAG("all", FLAG_ON, &question->all, NULL,
+		{FLAG("all", FLAG_ON, &options->all, NULL,
 			"also show the jobs that have not run for a day")},
-		{FLAG("trouble", FLAG_ON, &question->trouble, NULL,
+		{FLAG("trouble", FLAG_ON, &options->trouble, NULL,
 			"show only trouble; exit with 2 for any, 3 if unknown")},
-		{FLAG("ack", FLAG_ON, &question->change.ack, NULL,
+		{FLAG("ack", FLAG_ON, &options->change.ack, NULL,
 			 "clear the alert for each NAME until it fails again"),
 			.release = 6},
-		{FLAG("forget", FLAG_ON, &question->forget, NULL,
+		{FLAG("forget", FLAG_ON, &options->forget, NULL,
 			"remove the watch on each NAME, and forget its runs")},
-		{FLAG("user", FLAG_TEXT, &question->user, "USER",
+		{FLAG("user", FLAG_TEXT, &options->user, "USER",
 			 "limit --ack or --forget to this user's job"),
 			.release = 6},
-		{FLAG("json", FLAG_ON, &question->json, NULL, "print the rows as JSON")},
-		{FLAG("html", FLAG_ON, &question->html, NULL,
+		{FLAG("json", FLAG_ON, &options->json, NULL, "print the rows as JSON")},
+		{FLAG("html", FLAG_ON, &options->html, NULL,
 			 "print a web page with the board and a timeline"),
 			.release = 5},
-		FLAG_SINCE(&question->since),
-		FLAG_MOUNT(&question->where),
+		FLAG_SINCE(&options->since),
+		FLAG_MOUNT(&options->where),
 	};
 	struct args args = {.command = "jobs",
 		.synopsis = "[NAME | 'PREFIX*']… [--all | --trouble] [--json | --html]",
@@ -137,7 +137,7 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 		FLAGS(flags)};
 
 	return args_parse(&args, argc, argv, code) &&
-		(*code = question_check(question, &args)) == CODE_OK;
+		(*code = jobs_options_check(options, &args)) == CODE_OK;
 }
 
 /* Returns true if a row has a name that matches. With `watched` only a watch counts. */
@@ -164,19 +164,19 @@ static void unmatched_say(const struct job_rows *rows, const char *pattern)
 	known_finish(&known);
 }
 
-/* Returns true if the question finds something for each operand, or else says which finds nothing. */
-static bool patterns_confirm(const struct question *question, const struct job_rows *rows)
+/* Returns true if the command finds something for each operand, or else says which finds nothing. */
+static bool patterns_confirm(const struct jobs_options *options, const struct job_rows *rows)
 {
 	bool found = true;
 
-	if (question->trouble && question->count == 0 && !rows_match(rows, "*", true)) {
+	if (options->trouble && options->count == 0 && !rows_match(rows, "*", true)) {
 		say("no job is watched; add --overdue-after DUR to a job's lokt guard");
 		return false;
 	}
-	for (int i = 0; i < question->count; i++) {
-		const char *pattern = question->patterns[i];
+	for (int i = 0; i < options->count; i++) {
+		const char *pattern = options->patterns[i];
 
-		if (rows_match(rows, pattern, question->trouble))
+		if (rows_match(rows, pattern, options->trouble))
 			continue;
 		found = false;
 		if (rows_match(rows, pattern, false))
@@ -190,54 +190,55 @@ static bool patterns_confirm(const struct question *question, const struct job_r
 
 static bool row_is_asked(const struct job_row *row, const void *context)
 {
-	const struct question *question = context;
-	bool asked = question->count == 0;
+	const struct jobs_options *options = context;
+	bool asked = options->count == 0;
 
-	for (int i = 0; !asked && i < question->count; i++)
-		asked = pattern_matches(question->patterns[i], row->name);
-	return asked && (row->trouble || !question->trouble);
+	for (int i = 0; !asked && i < options->count; i++)
+		asked = pattern_matches(options->patterns[i], row->name);
+	return asked && (row->trouble || !options->trouble);
 }
 
 /* A prefix is no job, so its freeze has no row. It is no trouble either. */
-static void freezes_select(const struct question *question, struct job_rows *rows)
+static void freezes_select(const struct jobs_options *options, struct job_rows *rows)
 {
 	rows->freezes = cJSON_CreateArray();
-	freezes_each(freeze, question->trouble ? NULL : rows->policy.status) {
-		bool asked = question->count == 0;
+	freezes_each(freeze, options->trouble ? NULL : rows->policy.status) {
+		bool asked = options->count == 0;
 
-		for (int i = 0; !asked && i < question->count; i++)
-			asked = policy_touches(&rows->policy, freeze, question->patterns[i]);
+		for (int i = 0; !asked && i < options->count; i++)
+			asked = policy_touches(&rows->policy, freeze, options->patterns[i]);
 		if (asked && freeze_of(freeze).wide)
 			cJSON_AddItemToArray(rows->freezes, cJSON_Duplicate(freeze, true));
 	}
 }
 
 /* Keeps the rows and freezes that are to be shown. Returns how many more rows --all would show. */
-static size_t rows_select(const struct question *question, struct job_rows *rows)
+static size_t rows_select(const struct jobs_options *options, struct job_rows *rows)
 {
-	const bool all = question->all || question->count > 0;
+	const bool all = options->all || options->count > 0;
 	size_t kept = 0, more = 0;
 
-	job_rows_select(rows, row_is_asked, question);
+	job_rows_select(rows, row_is_asked, options);
 	for (const struct job_row *row = rows->all; row < rows->all + rows->count; row++) {
 		if (all || job_row_is_current(row) ||
-			(question->since && job_row_ran_since(row, question->since_ms)))
+			(options->since && job_row_ran_since(row, options->since_ms)))
 			rows->all[kept++] = *row;
 		else
 			more++;
 	}
 	rows->count = kept;
-	freezes_select(question, rows);
+	freezes_select(options, rows);
 	return more;
 }
 
-static bool board_print(const struct question *question, const struct job_rows *rows, size_t more)
+static bool board_print(
+	const struct jobs_options *options, const struct job_rows *rows, size_t more)
 {
 	const bool terminal = output_width() > 0;
 
 	if (!job_rows_print(rows))
 		return false;
-	if (rows->count == 0 && question->count == 0 && !question->trouble)
+	if (rows->count == 0 && options->count == 0 && !options->trouble)
 		puts("no job is watched or in use, or ran in the last day");
 	if (terminal) {
 		json_each_in(freeze, rows->freezes)
@@ -258,62 +259,62 @@ static void reboot_warn(const struct sample *sample)
 
 /* Prints the rows. Returns the exit code, which is CODE_ERROR if the board is not known to be right. */
 static int rows_answer(
-	const struct question *question, const struct sample *sample, struct job_rows *rows)
+	const struct jobs_options *options, const struct sample *sample, struct job_rows *rows)
 {
-	const bool found = patterns_confirm(question, rows);
-	const size_t more = rows_select(question, rows);
+	const bool found = patterns_confirm(options, rows);
+	const size_t more = rows_select(options, rows);
 
-	if (question->json ? !job_rows_print_json(rows, sample, more)
-			   : !board_print(question, rows, more)) {
+	if (options->json ? !job_rows_print_json(rows, sample, more)
+			  : !board_print(options, rows, more)) {
 		say("cannot show the jobs: %s", strerror(ENOMEM));
 		return CODE_ERROR;
 	}
-	if (!question->trouble && !question->json)
+	if (!options->trouble && !options->json)
 		reboot_warn(sample);
 	if (!sample->current)
 		return CODE_ERROR;
-	if (question->trouble && rows->count > 0)
+	if (options->trouble && rows->count > 0)
 		return CODE_HELD;
-	if (question->trouble && sample->refuses)
+	if (options->trouble && sample->refuses)
 		return CODE_ERROR;
 	return found ? CODE_OK : CODE_NOT_FOUND;
 }
 
 /* A host that is cut off shows its last board, but gives no verdict: another host may have run the jobs since. */
-static int question_answer(const struct question *question)
+static int command_execute(const struct jobs_options *options)
 {
 	struct job_rows rows = {0};
 	struct sample sample;
 	int code = CODE_ERROR;
 
-	if (sample_take(&sample, question->where) && (sample.current || !question->trouble)) {
+	if (sample_take(&sample, options->where) && (sample.current || !options->trouble)) {
 		if (job_rows_make(&rows, sample.records, sample.status))
-			code = rows_answer(question, &sample, &rows);
+			code = rows_answer(options, &sample, &rows);
 		else
 			say("cannot show the jobs: %s", strerror(ENOMEM));
 	}
 	job_rows_finish(&rows);
 	sample_finish(&sample);
 	code = output_end(code);
-	return code == CODE_ERROR && question->trouble ? CODE_NOT_FOUND : code;
+	return code == CODE_ERROR && options->trouble ? CODE_NOT_FOUND : code;
 }
 
 /* Prints a page even if the mount is down, so that a published page says so. */
-static int page_answer(const struct question *question)
+static int page_answer(const struct jobs_options *options)
 {
 	struct job_rows rows = {0};
 	struct sample sample;
-	struct page page = {.where = question->where,
+	struct page page = {.where = options->where,
 		.sample = &sample,
 		.rows = &rows,
-		.since_ms = question->since ? &question->since_ms : NULL};
-	const bool taken = sample_take(&sample, question->where);
+		.since_ms = options->since ? &options->since_ms : NULL};
+	const bool taken = sample_take(&sample, options->where);
 	int code = CODE_ERROR;
 
 	if (!taken || job_rows_make(&rows, sample.records, sample.status)) {
-		const bool found = taken && patterns_confirm(question, &rows);
+		const bool found = taken && patterns_confirm(options, &rows);
 
-		page.more = taken ? rows_select(question, &rows) : 0;
+		page.more = taken ? rows_select(options, &rows) : 0;
 		code = page_print(&page) && found ? CODE_OK : CODE_NOT_FOUND;
 	} else {
 		say("cannot show the jobs: %s", strerror(ENOMEM));
@@ -325,13 +326,12 @@ static int page_answer(const struct question *question)
 
 int jobs_main(int argc, char **argv)
 {
-	struct question question = {.change.uid = RECORDS_ANY_USER};
+	struct jobs_options options = {.change.uid = RECORDS_ANY_USER};
 	int code;
 
-	if (!question_parse(&question, argc, argv, &code))
+	if (!jobs_options_parse(&options, argc, argv, &code))
 		return code;
-	if (question.change.ack || question.forget)
-		return jobs_change(
-			&question.change, question.where, question.patterns, question.count);
-	return question.html ? page_answer(&question) : question_answer(&question);
+	if (options.change.ack || options.forget)
+		return jobs_change(&options.change, options.where, options.patterns, options.count);
+	return options.html ? page_answer(&options) : command_execute(&options);
 }

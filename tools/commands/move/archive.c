@@ -202,7 +202,7 @@ int64_t json_time(const cJSON *object, const char *key)
 }
 
 /* A value on its way into the hash, as `jq -jcS .` prints it. */
-struct summing {
+struct json_hasher {
 	SHA256_CTX hash;
 	struct text text;
 };
@@ -212,9 +212,9 @@ static int member_compare(const void *a, const void *b)
 	return strcmp((*(const cJSON *const *)a)->string, (*(const cJSON *const *)b)->string);
 }
 
-static void value_sum(struct summing *summing, const cJSON *value);
+static void value_sum(struct json_hasher *hasher, const cJSON *value);
 
-static void children_sum(struct summing *summing, const cJSON *value)
+static void children_sum(struct json_hasher *hasher, const cJSON *value)
 {
 	const bool object = cJSON_IsObject(value);
 	const cJSON **children = NULL;
@@ -226,25 +226,25 @@ static void children_sum(struct summing *summing, const cJSON *value)
 	}
 	if (object && count)
 		qsort(children, count, sizeof(const cJSON *), member_compare);
-	text_put(&summing->text, object ? "{" : "[");
+	text_put(&hasher->text, object ? "{" : "[");
 	for (size_t i = 0; i < count; i++) {
-		text_put(&summing->text, i ? "," : "");
+		text_put(&hasher->text, i ? "," : "");
 		if (object) {
-			text_string(&summing->text, children[i]->string);
-			text_put(&summing->text, ":");
+			text_string(&hasher->text, children[i]->string);
+			text_put(&hasher->text, ":");
 		}
-		value_sum(summing, children[i]);
+		value_sum(hasher, children[i]);
 	}
-	text_put(&summing->text, object ? "}" : "]");
+	text_put(&hasher->text, object ? "}" : "]");
 	free(children);
 }
 
-static void value_sum(struct summing *summing, const cJSON *value)
+static void value_sum(struct json_hasher *hasher, const cJSON *value)
 {
-	struct text *text = &summing->text;
+	struct text *text = &hasher->text;
 
 	if (cJSON_IsObject(value) || cJSON_IsArray(value))
-		children_sum(summing, value);
+		children_sum(hasher, value);
 	else if (cJSON_IsString(value))
 		text_string(text, value->valuestring);
 	else if (cJSON_IsNumber(value))
@@ -255,19 +255,19 @@ static void value_sum(struct summing *summing, const cJSON *value)
 				: cJSON_IsTrue(value) ? "true"
 						      : "false");
 	text_end(text);
-	SHA256_Update(&summing->hash, text->data, text->len);
+	SHA256_Update(&hasher->hash, text->data, text->len);
 	text->len = 0;
 }
 
 void json_sum(const cJSON *value, char hex[65])
 {
-	struct summing summing = {.text = {0}};
+	struct json_hasher hasher = {.text = {0}};
 	unsigned char sum[SHA256_DIGEST_LENGTH];
 
-	SHA256_Init(&summing.hash);
-	value_sum(&summing, value);
-	SHA256_Final(sum, &summing.hash);
-	text_finish(&summing.text);
+	SHA256_Init(&hasher.hash);
+	value_sum(&hasher, value);
+	SHA256_Final(sum, &hasher.hash);
+	text_finish(&hasher.text);
 	for (size_t i = 0; i < sizeof(sum); i++)
 		snprintf(hex + 2 * i, 3, "%02x", sum[i]);
 }

@@ -20,20 +20,21 @@ struct charge {
 	bool beyond_total; /* only the limit of its user binds it */
 };
 
-struct bill {
+struct charge_list {
 	struct charge *at;
 	size_t count;
 };
 
-static void charge(struct bill *bill, struct charge base, const char *limit, uint64_t amount)
+static void charge(
+	struct charge_list *charges, struct charge base, const char *limit, uint64_t amount)
 {
 	base.limit = limit;
 	base.amount = amount;
-	bill->at = array_grow(bill->at, bill->count, sizeof(base));
-	bill->at[bill->count++] = base;
+	charges->at = array_grow(charges->at, charges->count, sizeof(base));
+	charges->at[charges->count++] = base;
 }
 
-static void terms_charge(struct bill *bill, const struct archive *archive, bool imported)
+static void terms_charge(struct charge_list *charges, const struct archive *archive, bool imported)
 {
 	for (size_t i = 0; i < archive->n_terms; i++) {
 		const struct term *term = &archive->terms[i];
@@ -41,14 +42,15 @@ static void terms_charge(struct bill *bill, const struct archive *archive, bool 
 
 		if (term->skipped || term->present)
 			continue;
-		charge(bill, base, term->kind == TERM_FREEZE ? "max_freezes" : "max_leases", 1);
+		charge(charges, base, term->kind == TERM_FREEZE ? "max_freezes" : "max_leases", 1);
 		if (term->kind != TERM_FREEZE)
-			charge(bill, base, "max_names", names_count(term->names));
+			charge(charges, base, "max_names", names_count(term->names));
 	}
 }
 
 /* Only watches count, since any other record of a job makes room for one. */
-static void watches_charge(struct bill *bill, const struct archive *archive, bool imported)
+static void watches_charge(
+	struct charge_list *charges, const struct archive *archive, bool imported)
 {
 	for (size_t i = 0; i < archive->n_watches; i++) {
 		const struct watch *watch = &archive->watches[i];
@@ -57,7 +59,7 @@ static void watches_charge(struct bill *bill, const struct archive *archive, boo
 			.beyond_total = imported && watch->uid == 0};
 
 		if (!watch->present_ms)
-			charge(bill, base, "max_jobs", 1);
+			charge(charges, base, "max_jobs", 1);
 	}
 }
 
@@ -71,7 +73,7 @@ static int64_t owner_of(const struct archive *archive, const struct file *file)
 }
 
 /* A file belongs to the importer for a moment, and so does the target of a symbolic link. */
-static void files_charge(struct bill *bill, const struct archive *archive, bool imported)
+static void files_charge(struct charge_list *charges, const struct archive *archive, bool imported)
 {
 	uint64_t lent_files = 0, lent_kib = 0;
 
@@ -84,43 +86,45 @@ static void files_charge(struct bill *bill, const struct archive *archive, bool 
 
 		if (file->present)
 			continue;
-		charge(bill, (struct charge){.uid = owner_of(archive, file), .imported = imported},
+		charge(charges,
+			(struct charge){.uid = owner_of(archive, file), .imported = imported},
 			"max_files", 1);
 		if (file->kind == FILE_HARDLINK)
 			continue;
-		charge(bill, base, "max_space", kib);
+		charge(charges, base, "max_space", kib);
 		if (imported && base.uid != geteuid())
 			lent_files = 1;
 		if (imported && base.uid != geteuid() && file->kind == FILE_SYMLINK &&
 			lent_kib < kib)
 			lent_kib = kib;
 	}
-	charge(bill, (struct charge){.uid = geteuid(), .imported = true}, "max_files", lent_files);
-	charge(bill, (struct charge){.uid = geteuid(), .imported = true}, "max_space", lent_kib);
+	charge(charges, (struct charge){.uid = geteuid(), .imported = true}, "max_files",
+		lent_files);
+	charge(charges, (struct charge){.uid = geteuid(), .imported = true}, "max_space", lent_kib);
 }
 
-static void claims_charge(struct bill *bill, const cJSON *claims)
+static void claims_charge(struct charge_list *charges, const cJSON *claims)
 {
 	json_each_in(claim, claims) {
 		if (!json_is(claim, "kind", "lease") || site_member(claim, "position"))
-			charge(bill, (struct charge){.uid = json_int(claim, "uid", 0)}, "max_names",
-				1);
+			charge(charges, (struct charge){.uid = json_int(claim, "uid", 0)},
+				"max_names", 1);
 	}
 }
 
-static void site_charge(struct bill *bill, const struct site *site, bool files)
+static void site_charge(struct charge_list *charges, const struct site *site, bool files)
 {
 	const int run =
 		files ? openat(site->files, "../run", O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
 	struct archive has = {0};
 
 	json_each(lock, site->status, "locks") {
-		claims_charge(bill, site_member(lock, "holders"));
-		claims_charge(bill, site_member(lock, "waiters"));
+		claims_charge(charges, site_member(lock, "holders"));
+		claims_charge(charges, site_member(lock, "waiters"));
 	}
 	json_each(job, site->jobs, "jobs")
 		if (json_true(job, "declared")) /* it counts for no user */
-			charge(bill, (struct charge){.uid = UINT32_MAX}, "max_jobs", 1);
+			charge(charges, (struct charge){.uid = UINT32_MAX}, "max_jobs", 1);
 	site_terms(site, &has);
 	site_watches(site, &has);
 	if (run >= 0) {
@@ -129,9 +133,9 @@ static void site_charge(struct bill *bill, const struct site *site, bool files)
 		tree_list(site->declared, &has, false);
 		close(run);
 	}
-	terms_charge(bill, &has, false);
-	watches_charge(bill, &has, false);
-	files_charge(bill, &has, false);
+	terms_charge(charges, &has, false);
+	watches_charge(charges, &has, false);
+	files_charge(charges, &has, false);
 	archive_finish(&has);
 }
 
@@ -164,17 +168,17 @@ static bool sum_check(const cJSON *settings, const struct charge *sum)
 	return false;
 }
 
-/* Checks the sums of a sorted bill: of each user, or of all together. */
-static bool bill_check(const struct bill *bill, const cJSON *settings, bool each)
+/* Checks the sums of a sorted list of charges: of each user, or of all together. */
+static bool charge_list_check(const struct charge_list *charges, const cJSON *settings, bool each)
 {
-	for (size_t i = 0; i < bill->count;) {
+	for (size_t i = 0; i < charges->count;) {
 		struct charge sum = {
-			.limit = bill->at[i].limit, .uid = each ? bill->at[i].uid : -1};
+			.limit = charges->at[i].limit, .uid = each ? charges->at[i].uid : -1};
 
-		for (; i < bill->count && strcmp(bill->at[i].limit, sum.limit) == 0 &&
-			(!each || bill->at[i].uid == sum.uid);
+		for (; i < charges->count && strcmp(charges->at[i].limit, sum.limit) == 0 &&
+			(!each || charges->at[i].uid == sum.uid);
 			i++) {
-			const struct charge *one = &bill->at[i];
+			const struct charge *one = &charges->at[i];
 
 			if (one->beyond_total && !each)
 				continue;
@@ -208,16 +212,16 @@ static bool sizes_check(const struct archive *archive, const cJSON *settings)
 bool limits_check(const struct site *site, const struct archive *archive)
 {
 	const cJSON *settings = json_object(json_object(site->status, "log"), "settings");
-	struct bill bill = {0};
+	struct charge_list charges = {0};
 	bool ok;
 
-	site_charge(&bill, site, archive->n_files > 0);
-	terms_charge(&bill, archive, true);
-	watches_charge(&bill, archive, true);
-	files_charge(&bill, archive, true);
-	qsort(bill.at, bill.count, sizeof(struct charge), charge_compare);
-	ok = sizes_check(archive, settings) && bill_check(&bill, settings, true) &&
-		bill_check(&bill, settings, false);
-	free(bill.at);
+	site_charge(&charges, site, archive->n_files > 0);
+	terms_charge(&charges, archive, true);
+	watches_charge(&charges, archive, true);
+	files_charge(&charges, archive, true);
+	qsort(charges.at, charges.count, sizeof(struct charge), charge_compare);
+	ok = sizes_check(archive, settings) && charge_list_check(&charges, settings, true) &&
+		charge_list_check(&charges, settings, false);
+	free(charges.at);
 	return ok;
 }

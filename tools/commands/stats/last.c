@@ -18,14 +18,14 @@
 #include "explain/near.h"
 #include "explain/refusal.h"
 #include "report.h"
-#include "standing.h"
+#include "health_check.h"
 
-struct question {
+struct last_options {
 	const char *where, *owner, *user;
 	int64_t uid; /* of `user` */
 	int64_t within_ms;
 	bool json, metrics;
-	struct standing *names;
+	struct health_check *names;
 	size_t count, logged; /* of `names`, and of those that the log has had so far */
 	struct known known;   /* names of the log, while one of `names` is not among them */
 	struct stats_query query;
@@ -33,53 +33,53 @@ struct question {
 	cJSON *records; /* jobs.json, once a name has needed it; owned */
 };
 
-static struct standing *name_find(const struct question *question, const char *name)
+static struct health_check *name_find(const struct last_options *options, const char *name)
 {
-	for (size_t i = 0; i < question->count; i++)
-		if (strcmp(question->names[i].name, name) == 0)
-			return &question->names[i];
+	for (size_t i = 0; i < options->count; i++)
+		if (strcmp(options->names[i].name, name) == 0)
+			return &options->names[i];
 	return NULL;
 }
 
 /* Returns CODE_OK, or the exit code after a message. A name counts once, since Prometheus refuses a repeated sample. */
-static int question_check(struct question *question, struct args *args)
+static int last_options_check(struct last_options *options, struct args *args)
 {
-	if (question->within_ms && !within_take(args, question->where, &question->within_ms))
+	if (options->within_ms && !within_take(args, options->where, &options->within_ms))
 		return CODE_USAGE;
 	if (args->noperands == 0)
 		return args_refuse(args, "missing NAME");
-	if (question->json && question->metrics)
+	if (options->json && options->metrics)
 		return args_refuse(args, "it takes --json or --metrics, not both");
-	if (question->owner && !label_choose(args, question->owner, (char[LABEL_ROOM]){0}))
+	if (options->owner && !label_choose(args, options->owner, (char[LABEL_ROOM]){0}))
 		return CODE_USAGE;
-	if (question->user && !user_take(args, question->user, &question->uid))
+	if (options->user && !user_take(args, options->user, &options->uid))
 		return CODE_USAGE;
-	if (!(question->names = calloc((size_t)args->noperands, sizeof(*question->names)))) {
+	if (!(options->names = calloc((size_t)args->noperands, sizeof(*options->names)))) {
 		say("cannot read the log: %s", strerror(errno));
 		return CODE_ERROR;
 	}
 	for (int i = 0; i < args->noperands; i++) {
 		if (!name_accept(args->operands[i]))
 			return CODE_USAGE;
-		if (!name_find(question, args->operands[i]))
-			question->names[question->count++].name = args->operands[i];
+		if (!name_find(options, args->operands[i]))
+			options->names[options->count++].name = args->operands[i];
 	}
 	return CODE_OK;
 }
 
-static bool question_parse(struct question *question, int argc, char **argv, int *code)
+static bool last_options_parse(struct last_options *options, int argc, char **argv, int *code)
 {
 	const struct flag flags[] = {
-		{FLAG("within", FLAG_TIME, &question->within_ms, "DUR",
+		{FLAG("within", FLAG_TIME, &options->within_ms, "DUR",
 			 "check whether any run succeeded in the last DUR"),
 			.least = 1, .limit = PERIOD_MAX_MS, .continued = true},
-		{FLAG("owner", FLAG_TEXT, &question->owner, "LABEL",
+		{FLAG("owner", FLAG_TEXT, &options->owner, "LABEL",
 			"count only this label's runs")},
-		{FLAG("user", FLAG_TEXT, &question->user, "USER", "count only this user's runs")},
-		{FLAG("json", FLAG_ON, &question->json, NULL, "print the answer as JSON")},
-		{FLAG("metrics", FLAG_ON, &question->metrics, NULL,
+		{FLAG("user", FLAG_TEXT, &options->user, "USER", "count only this user's runs")},
+		{FLAG("json", FLAG_ON, &options->json, NULL, "print the answer as JSON")},
+		{FLAG("metrics", FLAG_ON, &options->metrics, NULL,
 			"print metrics for Prometheus, and exit with 0")},
-		FLAG_MOUNT(&question->where),
+		FLAG_MOUNT(&options->where),
 	};
 	struct args args = {.command = "last",
 		.synopsis = "NAME… [--within DUR] [--json | --metrics]",
@@ -90,131 +90,131 @@ static bool question_parse(struct question *question, int argc, char **argv, int
 		FLAGS(flags)};
 
 	return args_parse(&args, argc, argv, code) &&
-		(*code = question_check(question, &args)) == CODE_OK;
+		(*code = last_options_check(options, &args)) == CODE_OK;
 }
 
-/* Notes a name of the log. `standing` is NULL unless it was asked for. */
-static void name_note(struct question *question, struct standing *standing, const char *name)
+/* Notes a name of the log. `check` is NULL unless it was asked for. */
+static void name_note(struct last_options *options, struct health_check *check, const char *name)
 {
-	if (standing && !standing->logged) {
-		standing->logged = true;
-		question->logged++;
-	} else if (!standing && question->logged < question->count) {
-		known_add(&question->known, name);
+	if (check && !check->logged) {
+		check->logged = true;
+		options->logged++;
+	} else if (!check && options->logged < options->count) {
+		known_add(&options->known, name);
 	}
 }
 
-static void unknown_say(struct question *question)
+static void unknown_say(struct last_options *options)
 {
-	for (size_t i = 0; i < question->count; i++)
-		if (!question->names[i].logged)
-			known_near_say(&question->known, &question->query.target.mount,
-				question->names[i].name);
+	for (size_t i = 0; i < options->count; i++)
+		if (!options->names[i].logged)
+			known_near_say(&options->known, &options->query.target.mount,
+				options->names[i].name);
 }
 
 /* Returns jobs.json. An older daemon has none, and the log's verdict then stays. */
-static const cJSON *records_get(struct question *question)
+static const cJSON *records_get(struct last_options *options)
 {
-	if (!question->records)
-		question->records = records_read(&question->query.target.mount, NULL);
-	return question->records;
+	if (!options->records)
+		options->records = records_read(&options->query.target.mount, NULL);
+	return options->records;
 }
 
 /* If the log has lost a run's grant, its end does not show whether it was a job, nor how its command ended. */
-static void run_add(struct question *question, struct standing *standing, const struct run *run)
+static void run_add(struct last_options *options, struct health_check *check, const struct run *run)
 {
 	struct run known = *run;
 
 	if (run->lingered && run->outcome == OUTCOME_NONE && !run->lost)
-		recall_outcome(&known, records_get(question), standing->name);
-	standing_add(standing, &known, &question->query.coverage);
+		job_summary_outcome(&known, records_get(options), check->name);
+	health_check_add(check, &known, &options->query.coverage);
 }
 
 static void run_see(const char *name, const struct run *run, void *data)
 {
-	struct question *question = data;
-	struct standing *standing = name_find(question, name);
-	const char *owner = question->owner;
+	struct last_options *options = data;
+	struct health_check *check = name_find(options, name);
+	const char *owner = options->owner;
 
-	name_note(question, standing, name);
-	if (standing && (!question->user || run->uid == question->uid) &&
+	name_note(options, check, name);
+	if (check && (!options->user || run->uid == options->uid) &&
 		(!owner || label_match(owner, run->owner) != MATCH_NONE))
-		run_add(question, standing, run);
+		run_add(options, check, run);
 }
 
 /* Reads the runs. Returns false after a message if the newest may be missing. */
-static bool runs_read(struct question *question)
+static bool runs_read(struct last_options *options)
 {
-	struct stats_query *query = &question->query;
+	struct stats_query *query = &options->query;
 	struct mount *mount = &query->target.mount;
 
 	query->see = run_see;
-	query->data = question;
+	query->data = options;
 	query->now_ms = moment_now_ms();
-	if (mount_find(mount, question->where) < 0)
+	if (mount_find(mount, options->where) < 0)
 		return false;
-	question->currency = cluster_confirm(mount, question->names->name);
+	options->currency = cluster_confirm(mount, options->names->name);
 	const int err = stats_query_run(query);
 
-	cJSON_Delete(question->records); /* they may be older than the end of the log */
-	question->records = NULL;
+	cJSON_Delete(options->records); /* they may be older than the end of the log */
+	options->records = NULL;
 	tally_finish(&query->tally);
 	if (err)
 		refusal_say(mount, DEED_READ, "audit", err, 0);
-	const bool current = question->currency != CURRENT_UNKNOWN && !err;
+	const bool current = options->currency != CURRENT_UNKNOWN && !err;
 
 	if (current)
-		unknown_say(question);
-	known_finish(&question->known);
+		unknown_say(options);
+	known_finish(&options->known);
 	return current;
 }
 
-static void records_ask(struct question *question, struct standing *standing)
+static void records_ask(struct last_options *options, struct health_check *check)
 {
-	const int64_t uid = question->user ? question->uid : RECALL_ANYBODY;
-	struct recall recall;
+	const int64_t uid = options->user ? options->uid : JOB_SUMMARY_ANYBODY;
+	struct job_summary summary;
 
-	recall_make(&recall, records_get(question), standing->name, uid,
-		question->currency == CURRENT_CONFIRMED);
-	standing_recall(standing, &recall, &question->query, question->within_ms);
+	job_summary_make(&summary, records_get(options), check->name, uid,
+		options->currency == CURRENT_CONFIRMED);
+	health_check_add_summary(check, &summary, &options->query, options->within_ms);
 }
 
-static int question_answer(struct question *question)
+static int command_execute(struct last_options *options)
 {
-	const bool current = runs_read(question);
+	const bool current = runs_read(options);
 	struct text text = {0};
 	int code = CODE_OK;
 
-	for (struct standing *one = question->names; one < question->names + question->count;
+	for (struct health_check *one = options->names; one < options->names + options->count;
 		one++) {
 		if (one->success.lingered)
-			standing_backdate(one, records_get(question));
-		standing_judge(one, &question->query, question->within_ms, current);
-		if (standing_is_open(one) &&
-			!question->owner) /* a record mixes its user's labels */
-			records_ask(question, one);
-		if (one->verdict->code != CODE_OK && code != CODE_HELD && !question->metrics)
+			health_check_backdate(one, records_get(options));
+		health_check_judge(one, &options->query, options->within_ms, current);
+		if (health_check_is_open(one) &&
+			!options->owner) /* a record mixes its user's labels */
+			records_ask(options, one);
+		if (one->verdict->code != CODE_OK && code != CODE_HELD && !options->metrics)
 			code = one->verdict->code;
 	}
-	if (question->metrics)
-		standings_measure(&text, question->names, question->count);
-	else if (question->json)
-		standings_write(&text, question->names, question->count, question->query.now_ms);
+	if (options->metrics)
+		health_check_measure(&text, options->names, options->count);
+	else if (options->json)
+		health_check_write(&text, options->names, options->count, options->query.now_ms);
 	else
-		standings_spell(&text, question->names, question->count, question->query.now_ms);
+		health_check_spell(&text, options->names, options->count, options->query.now_ms);
 	return report_print(&text)
 		? output_end(code)
-		: refusal_say(&question->query.target.mount, DEED_READ, "audit", ENOMEM, 0);
+		: refusal_say(&options->query.target.mount, DEED_READ, "audit", ENOMEM, 0);
 }
 
 int last_main(int argc, char **argv)
 {
-	static struct question question; /* too large for a small stack */
+	static struct last_options options; /* too large for a small stack */
 	int code;
 
-	if (question_parse(&question, argc, argv, &code))
-		code = question_answer(&question);
-	cJSON_Delete(question.records);
-	free(question.names);
+	if (last_options_parse(&options, argc, argv, &code))
+		code = command_execute(&options);
+	cJSON_Delete(options.records);
+	free(options.names);
 	return code;
 }

@@ -81,21 +81,22 @@ static bool condition_take(struct http_request *request, const char *what, cJSON
 /* Adds the fields of the body to a line. `id` is NULL for a new item. */
 static bool fields_take(struct http_request *request, const char *what, cJSON *line, const char *id)
 {
-	struct flaw flaw = {0};
-	cJSON *fields = model_fields(http_body(request), &flaw);
+	struct field_error field_error = {0};
+	cJSON *fields = model_fields(http_body(request), &field_error);
 	const char *sent = model_text(fields, "id");
 
 	cJSON_AddItemToObjectCS(line, "set", fields);
 	if (fields && !id && !*model_text(fields, "name"))
-		flaw = (struct flaw){"name", "is missing; give the item a name"};
+		field_error = (struct field_error){"name", "is missing; give the item a name"};
 	else if (id && *sent && strcmp(sent, id) != 0)
-		flaw = (struct flaw){"id", "cannot change; leave it out"};
+		field_error = (struct field_error){"id", "cannot change; leave it out"};
 	else if (fields && !fields->child)
-		flaw = (struct flaw){NULL, "sets no field; send those that are to change"};
-	if (flaw.why)
-		http_error(request, 400, flaw.field, "%s: %s %s", what,
-			flaw.field ? flaw.field : "the body", flaw.why);
-	return !flaw.why;
+		field_error =
+			(struct field_error){NULL, "sets no field; send those that are to change"};
+	if (field_error.why)
+		http_error(request, 400, field_error.field, "%s: %s %s", what,
+			field_error.field ? field_error.field : "the body", field_error.why);
+	return !field_error.why;
 }
 
 static cJSON *line_new(const char *op)

@@ -150,13 +150,13 @@ static const char *field_take(cJSON *fields, const cJSON *member)
 	return why;
 }
 
-cJSON *model_fields(const cJSON *body, struct flaw *flaw)
+cJSON *model_fields(const cJSON *body, struct field_error *field_error)
 {
 	cJSON *fields = allocated(cJSON_CreateObject());
 
 	for (const cJSON *member = body->child; member; member = member->next) {
-		*flaw = (struct flaw){member->string, field_take(fields, member)};
-		if (flaw->why) {
+		*field_error = (struct field_error){member->string, field_take(fields, member)};
+		if (field_error->why) {
 			cJSON_Delete(fields);
 			return NULL;
 		}

@@ -13,15 +13,15 @@
 #define ITEM_COUNT_MAX 999999999999999LL
 
 /* Describes an invalid field in a client's request. */
-struct flaw {
+struct field_error {
 	const char *field;
 	/* The end of the error message, such as "is empty; give the item a name". */
 	const char *why;
 };
 
 /* Validates the item fields in a request's body, and returns them in normalized form, for the caller to delete. Returns
- * NULL and fills `flaw` if a field is invalid. */
-cJSON *model_fields(const cJSON *body, struct flaw *flaw);
+ * NULL and fills `field_error` if a field is invalid. */
+cJSON *model_fields(const cJSON *body, struct field_error *field_error);
 
 /* Copies the UUID `text` to `id`, in lower case and with hyphens. Returns false if `text` is not a UUID. */
 bool model_id(const char *text, char id[ITEM_ID_SIZE]);

@@ -148,11 +148,12 @@ bool board_open(const char *dir)
 enum node_state node_state(int id)
 {
 	const struct board_node *node = &board->nodes[id];
-	enum node_state wish = node->wish;
+	enum node_state desired_state = node->desired_state;
 
 	if (!node->supervisor)
 		return NODE_KILLED;
-	return wish == NODE_RUNNING && (node->signal || !node->ready) ? NODE_STARTING : wish;
+	return desired_state == NODE_RUNNING && (node->signal || !node->ready) ? NODE_STARTING
+									       : desired_state;
 }
 
 const char *node_state_name(enum node_state state)

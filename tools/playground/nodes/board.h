@@ -37,10 +37,10 @@ struct mount_report {
 
 struct board_node {
 	_Atomic int port;
-	_Atomic pid_t supervisor;     /* the pid of the node's supervisor, or 0 if it has none */
-	_Atomic pid_t groups[PARTS];  /* the process group of each of the node's processes, or 0 */
-	_Atomic bool quit;            /* set to ask the node's supervisor to exit */
-	_Atomic enum node_state wish; /* the node's requested state; never NODE_STARTING */
+	_Atomic pid_t supervisor;    /* the pid of the node's supervisor, or 0 if it has none */
+	_Atomic pid_t groups[PARTS]; /* the process group of each of the node's processes, or 0 */
+	_Atomic bool quit;           /* set to ask the node's supervisor to exit */
+	_Atomic enum node_state desired_state; /* the node's requested state; never NODE_STARTING */
 	/* The signal with which the supervisor is to end the node's processes. It is reset to 0 once they have ended. */
 	_Atomic int signal;
 	/* The supervisor delays the requested state change until this time, so that the node can still send its HTTP

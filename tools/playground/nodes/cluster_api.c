@@ -41,24 +41,25 @@ static bool another_runs(int id)
 }
 
 /* Writes an order on the locked board. Returns NULL, or why it is refused and what to do. */
-static const char *order_write(int id, enum node_state wish, int signal)
+static const char *order_write(int id, enum node_state desired_state, int signal)
 {
 	struct board_node *node = &board->nodes[id];
 	enum node_state state = node_state(id);
 
 	if (!node->supervisor)
 		return "it has no supervisor; run 'lokt demo playground start' with its --node-id";
-	if (state == NODE_KILLED && wish != NODE_RUNNING)
+	if (state == NODE_KILLED && desired_state != NODE_RUNNING)
 		return "it is down; restart it first";
-	if (state == NODE_PAUSED && wish == NODE_PARTITIONED)
+	if (state == NODE_PAUSED && desired_state == NODE_PARTITIONED)
 		return "it is paused; restart it first";
-	if ((wish == NODE_KILLED || wish == NODE_PAUSED) && !another_runs(id))
+	if ((desired_state == NODE_KILLED || desired_state == NODE_PAUSED) && !another_runs(id))
 		return "it is the last running node, so nothing could bring it back; "
 		       "restart another node first";
 	node->due_ms = id == own_id ? monotonic_ms() + REPLY_MS : 0;
-	if (wish == NODE_KILLED || (wish == NODE_RUNNING && state == NODE_RUNNING))
+	if (desired_state == NODE_KILLED ||
+		(desired_state == NODE_RUNNING && state == NODE_RUNNING))
 		node->signal = signal;
-	node->wish = wish;
+	node->desired_state = desired_state;
 	return NULL;
 }
 
@@ -66,13 +67,14 @@ static void order_await(const struct board_node *node)
 {
 	int64_t end_ms = monotonic_ms() + PATIENCE_MS;
 
-	while ((node->signal || node->paused != (node->wish == NODE_PAUSED)) &&
+	while ((node->signal || node->paused != (node->desired_state == NODE_PAUSED)) &&
 		monotonic_ms() < end_ms)
 		sleep_ms(10);
 }
 
 /* Replies after the supervisor has acted, unless the order is for this node. */
-static void order(struct http_request *request, const char *verb, enum node_state wish, int signal)
+static void order(
+	struct http_request *request, const char *verb, enum node_state desired_state, int signal)
 {
 	const char *text = http_id(request), *why = "the supervisor is busy; try again";
 	int id = text[0] - '0', lock;
@@ -84,7 +86,7 @@ static void order(struct http_request *request, const char *verb, enum node_stat
 	}
 	lock = board_lock(PATIENCE_MS);
 	if (lock >= 0) {
-		why = order_write(id, wish, signal);
+		why = order_write(id, desired_state, signal);
 		close(lock);
 	}
 	if (why) {

@@ -31,7 +31,7 @@ void node_adopt(int id)
 		node->groups[part] = 0;
 	node->quit = node->ready = node->paused = false;
 	node->signal = 0;
-	node->wish = NODE_RUNNING;
+	node->desired_state = NODE_RUNNING;
 	node->supervisor = getpid();
 }
 
@@ -144,7 +144,7 @@ enum part node_step(int id)
 {
 	struct board_node *node = &board->nodes[id];
 	enum part crashed = parts_reap(id);
-	bool pause = node->wish == NODE_PAUSED;
+	bool pause = node->desired_state == NODE_PAUSED;
 
 	if (monotonic_ms() < node->due_ms)
 		return crashed;
@@ -153,7 +153,7 @@ enum part node_step(int id)
 	mount_hang(node);
 	if (node->signal)
 		parts_end(id);
-	else if (!pause && node->wish != NODE_KILLED)
+	else if (!pause && node->desired_state != NODE_KILLED)
 		parts_start(id);
 	return crashed;
 }

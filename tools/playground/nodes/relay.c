@@ -31,7 +31,8 @@ static int sender_find(const char *request)
  * entries once for each answer. */
 static bool cut_off(int id)
 {
-	return id >= 0 && (board->nodes[id].wish == NODE_PARTITIONED || board->nodes[id].paused);
+	return id >= 0 &&
+		(board->nodes[id].desired_state == NODE_PARTITIONED || board->nodes[id].paused);
 }
 
 /* A signal can cut a write short. */

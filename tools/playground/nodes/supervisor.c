@@ -171,7 +171,7 @@ static void mounts_leave(void)
 	for (int id = own.first; id <= own.last; id++) {
 		struct board_node *node = &board->nodes[id];
 
-		node->wish = NODE_KILLED;
+		node->desired_state = NODE_KILLED;
 		if (board->run.node == id)
 			group_signal(board->run.group, SIGTERM);
 		group_signal(node->groups[PART_WEB], SIGKILL);

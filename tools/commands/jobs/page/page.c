@@ -26,7 +26,7 @@
 #define FREEZES_LISTED 8
 
 /* One way to print a page. */
-struct edition {
+struct page_variant {
 	const struct page *page;
 	const struct lanes *lanes; /* NULL: there is no timeline */
 	const char *failure;       /* why the log could not be read, or NULL */
@@ -133,26 +133,26 @@ static void freezes_put(struct markup *markup, const cJSON *freezes)
 			{"text", str("and %d more; lokt jobs lists them", more)});
 }
 
-static void edition_put(struct markup *markup, const struct edition *edition)
+static void page_variant_put(struct markup *markup, const struct page_variant *variant)
 {
-	const struct page *page = edition->page;
+	const struct page *page = variant->page;
 	const struct sample *sample = page->sample;
 	const struct counts counts = counts_of(page->rows);
-	struct cards cards = {markup, page->rows, edition->brief};
+	struct cards cards = {markup, page->rows, variant->brief};
 
 	head_put(markup, page, &counts);
 	if (!sample->current)
 		MARKUP(markup, sample->records ? "cut-off" : "notice", {"text", sample->said});
 	if (sample->refuses)
 		MARKUP(markup, "notice", {"text", sample->said});
-	if (edition->failure)
-		MARKUP(markup, "notice", {"text", edition->failure});
+	if (variant->failure)
+		MARKUP(markup, "notice", {"text", variant->failure});
 	freezes_put(markup, page->rows->freezes);
 	cards_put(&cards, counts.trouble);
 	if (json_object(sample->status, "cluster"))
 		hosts_put(markup, json_object(sample->status, "cluster"));
 	if (page->rows->count > 0)
-		chart_put(markup, page->rows, edition->lanes, edition->lane_bytes);
+		chart_put(markup, page->rows, variant->lanes, variant->lane_bytes);
 	if (sample->current && page->rows->count == 0)
 		MARKUP(markup, "empty", {"lokt", advice_lokt()});
 	if (page->more > 0)
@@ -161,31 +161,31 @@ static void edition_put(struct markup *markup, const struct edition *edition)
 	markup_put(markup, "end", NULL);
 }
 
-static size_t edition_size(const struct edition *edition)
+static size_t page_variant_size(const struct page_variant *variant)
 {
 	struct markup counter = {0};
 
-	edition_put(&counter, edition);
+	page_variant_put(&counter, variant);
 	return counter.size;
 }
 
 /* Returns the page, which the caller frees, or NULL with errno set. The lanes share the bytes that the texts leave. */
 static char *page_write(const struct page *page, const struct lanes *lanes)
 {
-	struct edition edition = {.page = page, .lanes = lanes};
-	size_t size = edition_size(&edition);
+	struct page_variant variant = {.page = page, .lanes = lanes};
+	size_t size = page_variant_size(&variant);
 	char *text = NULL;
 
 	if (size > PAGE_BYTES * 3 / 4) {
-		edition.brief = true;
-		size = edition_size(&edition);
+		variant.brief = true;
+		size = page_variant_size(&variant);
 	}
-	edition.lane_bytes = (PAGE_BYTES - MIN(size, PAGE_BYTES)) / page->rows->count;
+	variant.lane_bytes = (PAGE_BYTES - MIN(size, PAGE_BYTES)) / page->rows->count;
 	struct markup markup = {.out = open_memstream(&text, &size)};
 
 	if (!markup.out)
 		return NULL;
-	edition_put(&markup, &edition);
+	page_variant_put(&markup, &variant);
 	if (fclose(markup.out) == 0 && text && size >= markup.size)
 		return text;
 	free(text);
@@ -229,7 +229,7 @@ static char *writer_run(const void *data)
 
 bool page_print(const struct page *page)
 {
-	struct edition bare = {.page = page};
+	struct page_variant bare = {.page = page};
 	struct markup markup = {.out = stdout};
 	char failure[LINE_TEXT];
 	char *text =
@@ -245,7 +245,7 @@ bool page_print(const struct page *page)
 	if (text)
 		fputs(text, stdout);
 	else
-		edition_put(&markup, &bare);
+		page_variant_put(&markup, &bare);
 	free(text);
 	return page->sample->current && !bare.failure;
 }

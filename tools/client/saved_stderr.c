@@ -1,6 +1,6 @@
-/* See kept.h. A cache file has this format: a line with the run's token, start time and enum sink, a line with the path of
+/* See saved_stderr.h. A cache file has this format: a line with the run's token, start time and enum sink, a line with the path of
  * the run's standard error, and then the saved lines of output. */
-#include "kept.h"
+#include "saved_stderr.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -15,9 +15,10 @@
 #include "base/system.h"
 #include "mount.h"
 
-#define KEPT_BYTES 4096
+#define SAVED_STDERR_BYTES 4096
 
-_Static_assert(64 + KEPT_FILE + KEPT_TEXT <= KEPT_BYTES, "the manual promises this size");
+_Static_assert(64 + SAVED_STDERR_FILE + SAVED_STDERR_TEXT <= SAVED_STDERR_BYTES,
+	"the manual promises this size");
 
 /* Returns the home folder, or NULL unless it belongs to the caller. After `sudo -E` it is another user's. */
 static const char *home_find(void)
@@ -33,7 +34,7 @@ static const char *home_find(void)
 	return *home == '/' && stat(home, &st) == 0 && st.st_uid == geteuid() ? home : NULL;
 }
 
-bool kept_has_home(void)
+bool saved_stderr_has_home(void)
 {
 	return home_find() != NULL;
 }
@@ -61,7 +62,8 @@ static bool path_make(char path[PATH_MAX], const struct mount *mount, const char
 		PATH_MAX;
 }
 
-void kept_write(const struct kept *kept, const struct mount *mount, const char *name)
+void saved_stderr_write(
+	const struct saved_stderr *saved, const struct mount *mount, const char *name)
 {
 	char path[PATH_MAX], folder[PATH_MAX];
 
@@ -74,15 +76,15 @@ void kept_write(const struct kept *kept, const struct mount *mount, const char *
 
 	if (fd < 0)
 		return;
-	if (dprintf(fd, "%" PRIu64 " %" PRId64 " %c\n%s\n%s", kept->token, kept->start_ms,
-		    (char)kept->sink, kept->file, kept->lines) < 0)
+	if (dprintf(fd, "%" PRIu64 " %" PRId64 " %c\n%s\n%s", saved->token, saved->start_ms,
+		    (char)saved->sink, saved->file, saved->lines) < 0)
 		unlink(path);
 	close(fd);
 }
 
-char *kept_read(const struct mount *mount, const char *name)
+char *saved_stderr_read(const struct mount *mount, const char *name)
 {
-	char path[PATH_MAX], text[KEPT_BYTES], *dated;
+	char path[PATH_MAX], text[SAVED_STDERR_BYTES], *dated;
 	struct stat st;
 	ssize_t len = 0;
 
@@ -102,22 +104,22 @@ char *kept_read(const struct mount *mount, const char *name)
 	return asprintf(&dated, "%" PRId64 " %.*s", written_ms, (int)len, text) < 0 ? NULL : dated;
 }
 
-bool kept_parse(struct kept *kept, const char *text)
+bool saved_stderr_parse(struct saved_stderr *saved, const char *text)
 {
 	const char *file = strchr(text, '\n'), *lines = file ? strchr(file + 1, '\n') : NULL;
 	char sink;
 
 	if (!lines ||
-		sscanf(text, "%" SCNd64 " %" SCNu64 " %" SCNd64 " %c", &kept->written_ms,
-			&kept->token, &kept->start_ms, &sink) != 4)
+		sscanf(text, "%" SCNd64 " %" SCNu64 " %" SCNd64 " %c", &saved->written_ms,
+			&saved->token, &saved->start_ms, &sink) != 4)
 		return false;
-	kept->sink = (enum sink)sink;
-	snprintf(kept->file, sizeof(kept->file), "%.*s", (int)(lines - file - 1), file + 1);
-	snprintf(kept->lines, sizeof(kept->lines), "%s", lines + 1);
+	saved->sink = (enum sink)sink;
+	snprintf(saved->file, sizeof(saved->file), "%.*s", (int)(lines - file - 1), file + 1);
+	snprintf(saved->lines, sizeof(saved->lines), "%s", lines + 1);
 	return true;
 }
 
-void kept_remove(const struct mount *mount, const char *name)
+void saved_stderr_remove(const struct mount *mount, const char *name)
 {
 	char path[PATH_MAX];
 

@@ -1,5 +1,5 @@
-/* See recall.h. */
-#include "recall.h"
+/* See job_summary.h. */
+#include "job_summary.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -60,49 +60,51 @@ static int64_t record_since_ms(const cJSON *record)
 }
 
 /* A record has only the time of its last run. So an earlier one without an outcome may have ended just before it. */
-static void record_add(struct recall *recall, const cJSON *record, bool cluster)
+static void record_add(struct job_summary *summary, const cJSON *record, bool cluster)
 {
 	const cJSON *last = json_object(record, "last");
 	const int64_t ended_ms = record_time_ms(last, "ended_ts");
 	const char *runs = json_text(record, "runs"), *success = strrchr(runs, 's');
 
-	if (ended_ms > run_end_ms(&recall->last)) {
-		run_fill(&recall->last, last, cluster);
-		recall->last.uid = json_true(record, "declared") ? -1 : json_int(record, "uid", 0);
+	if (ended_ms > run_end_ms(&summary->last)) {
+		run_fill(&summary->last, last, cluster);
+		summary->last.uid = json_true(record, "declared") ? -1 : json_int(record, "uid", 0);
 	}
 	if (strchr(success ? success : runs, 'u'))
-		recall->untold_ms = MAX(recall->untold_ms, ended_ms);
-	recall->success_ms = MAX(recall->success_ms, record_time_ms(record, "last_success_ts"));
+		summary->untold_ms = MAX(summary->untold_ms, ended_ms);
+	summary->success_ms = MAX(summary->success_ms, record_time_ms(record, "last_success_ts"));
 }
 
 /* A declared watch has the runs of all users, and does not know whose they were. Its record comes last, so a user's own
  * wins for the same run. */
-void recall_make(
-	struct recall *recall, const cJSON *records, const char *name, int64_t uid, bool cluster)
+void job_summary_make(struct job_summary *summary, const cJSON *records, const char *name,
+	int64_t uid, bool cluster)
 {
 	int64_t declared_ms = INT64_MAX;
 
-	*recall = (struct recall){0};
+	*summary = (struct job_summary){0};
 	json_each(record, records, "jobs") {
 		const bool declared = json_true(record, "declared");
 
 		if (!json_is(record, "name", name) ||
-			(uid != RECALL_ANYBODY && (declared || json_int(record, "uid", -1) != uid)))
+			(uid != JOB_SUMMARY_ANYBODY &&
+				(declared || json_int(record, "uid", -1) != uid)))
 			continue;
-		record_add(recall, record, cluster);
+		record_add(summary, record, cluster);
 		if (declared)
 			declared_ms = record_since_ms(record);
 		else
-			recall->whole_ms = MAX(recall->whole_ms, record_since_ms(record));
+			summary->whole_ms = MAX(summary->whole_ms, record_since_ms(record));
 	}
-	if (!recall->whole_ms)
-		recall->whole_ms = INT64_MAX;
-	if (uid == RECALL_ANYBODY) /* another user's record may have gone */
-		recall->whole_ms = MAX(recall->whole_ms, record_time_ms(records, "now") - KEPT_MS);
-	recall->whole_ms = MIN(recall->whole_ms, declared_ms);
+	if (!summary->whole_ms)
+		summary->whole_ms = INT64_MAX;
+	if (uid == JOB_SUMMARY_ANYBODY) /* another user's record may have gone */
+		summary->whole_ms =
+			MAX(summary->whole_ms, record_time_ms(records, "now") - KEPT_MS);
+	summary->whole_ms = MIN(summary->whole_ms, declared_ms);
 }
 
-void recall_outcome(struct run *run, const cJSON *records, const char *name)
+void job_summary_outcome(struct run *run, const cJSON *records, const char *name)
 {
 	json_each(record, records, "jobs") {
 		const cJSON *last = json_object(record, "last");

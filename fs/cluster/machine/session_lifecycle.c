@@ -80,7 +80,7 @@ static void report_take(struct machine *machine, struct session *session, const 
 	session->ephemeral |= batch->ephemeral && rules_of(machine)->departures;
 	session->report = batch->report;
 	session->last = machine->count;
-	session->told = (struct told){0};
+	session->beat_report = (struct beat_report){0};
 	session->last_ns = machine->now.mono_ns;
 	session->pins.len = 0;
 	if (batch->pins.len)

@@ -1,5 +1,5 @@
-/* See standing.h. */
-#include "standing.h"
+/* See health_check.h. */
+#include "health_check.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -26,37 +26,38 @@ static const struct verdict untold = {
 static const struct verdict gap = {CODE_NOT_FOUND, "incomplete", "unknown, the log is incomplete"};
 static const struct verdict stale = {CODE_NOT_FOUND, "unavailable", "unknown, no current state"};
 
-void standing_add(struct standing *standing, const struct run *run, const struct coverage *coverage)
+void health_check_add(
+	struct health_check *check, const struct run *run, const struct coverage *coverage)
 {
-	standing->running += run->state == RUN_HELD;
-	if (run->state == RUN_HELD && run->held_ms > standing->held_ms)
-		standing->held_ms = run->held_ms;
+	check->running += run->state == RUN_HELD;
+	if (run->state == RUN_HELD && run->held_ms > check->held_ms)
+		check->held_ms = run->held_ms;
 	/* The run was counted when it failed. This later line only adds how its hold ended. */
-	if (run->counted && run->state < RUN_ENDS && run->token == standing->last.token) {
-		standing->last.state = run->state;
-		strcpy(standing->last.reason, run->reason);
+	if (run->counted && run->state < RUN_ENDS && run->token == check->last.token) {
+		check->last.state = run->state;
+		strcpy(check->last.reason, run->reason);
 	}
 	if (!run_counts(run))
 		return;
-	standing->last = *run;
-	standing->gaps = coverage->gaps;
+	check->last = *run;
+	check->gaps = coverage->gaps;
 	if (run->outcome == OUTCOME_EXIT) {
-		standing->success = *run;
-		standing->success_ms = run_end_ms(run);
+		check->success = *run;
+		check->success_ms = run_end_ms(run);
 	} else if (!run_failed(run)) {
-		standing->untold_ms = run_end_ms(run);
+		check->untold_ms = run_end_ms(run);
 	}
 }
 
-void standing_backdate(struct standing *standing, const cJSON *records)
+void health_check_backdate(struct health_check *check, const cJSON *records)
 {
 	json_each(record, records, "jobs") {
 		const int64_t success_ms = record_time_ms(record, "last_success_ts");
 		const bool own = json_true(record, "declared") ||
-			json_int(record, "uid", -1) == standing->success.uid;
+			json_int(record, "uid", -1) == check->success.uid;
 
-		if (own && success_ms && json_is(record, "name", standing->name))
-			standing->success_ms = MIN(standing->success_ms, success_ms);
+		if (own && success_ms && json_is(record, "name", check->name))
+			check->success_ms = MIN(check->success_ms, success_ms);
 	}
 }
 
@@ -68,9 +69,10 @@ static const struct verdict *run_judge(const struct run *run)
 }
 
 /* A later run may have ended in a gap. */
-static const struct verdict *last_judge(const struct standing *standing, const struct coverage *log)
+static const struct verdict *last_judge(
+	const struct health_check *check, const struct coverage *log)
 {
-	return log->broken || log->gaps > standing->gaps ? &gap : run_judge(&standing->last);
+	return log->broken || log->gaps > check->gaps ? &gap : run_judge(&check->last);
 }
 
 /* Returns true if the log has the whole period, or is whole from its first line. */
@@ -82,83 +84,83 @@ static bool log_covers(const struct coverage *log, int64_t from_ms)
 /* Judges the last `within_ms`. One success is proof, unless it is dated more than that far ahead. To prove that no run
  * has succeeded, the log or the records must have `covered` the whole period. */
 static const struct verdict *period_judge(
-	const struct standing *standing, bool covered, int64_t now_ms, int64_t within_ms)
+	const struct health_check *check, bool covered, int64_t now_ms, int64_t within_ms)
 {
 	const int64_t from_ms = now_ms - within_ms;
 
-	if (standing->success_ms > now_ms + within_ms)
+	if (check->success_ms > now_ms + within_ms)
 		return &ahead;
-	if (standing->success_ms && standing->success_ms >= from_ms)
+	if (check->success_ms && check->success_ms >= from_ms)
 		return &ok;
 	if (!covered)
 		return &gap;
-	return standing->untold_ms && standing->untold_ms >= from_ms ? &untold : &overdue;
+	return check->untold_ms && check->untold_ms >= from_ms ? &untold : &overdue;
 }
 
 /* Returns true if no run has ended, nor has one lasted the whole period. */
-static bool is_new(const struct standing *standing, int64_t within_ms)
+static bool is_new(const struct health_check *check, int64_t within_ms)
 {
-	return !standing->last.token && (!within_ms || standing->held_ms < within_ms);
+	return !check->last.token && (!within_ms || check->held_ms < within_ms);
 }
 
-void standing_judge(
-	struct standing *standing, const struct stats_query *query, int64_t within_ms, bool current)
+void health_check_judge(struct health_check *check, const struct stats_query *query,
+	int64_t within_ms, bool current)
 {
 	const int64_t from_ms = query->now_ms - within_ms;
 
 	if (!current)
-		standing->verdict = &stale;
-	else if (is_new(standing, within_ms))
-		standing->verdict = &never;
+		check->verdict = &stale;
+	else if (is_new(check, within_ms))
+		check->verdict = &never;
 	else if (within_ms)
-		standing->verdict = period_judge(
-			standing, log_covers(&query->coverage, from_ms), query->now_ms, within_ms);
+		check->verdict = period_judge(
+			check, log_covers(&query->coverage, from_ms), query->now_ms, within_ms);
 	else
-		standing->verdict = last_judge(standing, &query->coverage);
+		check->verdict = last_judge(check, &query->coverage);
 }
 
-bool standing_is_open(const struct standing *standing)
+bool health_check_is_open(const struct health_check *check)
 {
-	return standing->verdict == &never || standing->verdict == &gap;
+	return check->verdict == &never || check->verdict == &gap;
 }
 
 /* Where both have the same run, the log has more about it. */
-static void recall_merge(struct standing *standing, const struct recall *recall)
+static void job_summary_merge(struct health_check *check, const struct job_summary *summary)
 {
-	if (recall->last.token != standing->last.token &&
-		run_end_ms(&recall->last) >= run_end_ms(&standing->last) && recall->last.token)
-		standing->last = recall->last;
+	if (summary->last.token != check->last.token &&
+		run_end_ms(&summary->last) >= run_end_ms(&check->last) && summary->last.token)
+		check->last = summary->last;
 	/* A job's record does not say how the hold ended after an early failure. */
-	if (standing->last.state == RUN_OUTCOME && !standing->running)
-		standing->last.state = RUN_GRANTED;
-	if (recall->success_ms > standing->success_ms) {
-		const bool latest = standing->last.outcome == OUTCOME_EXIT;
+	if (check->last.state == RUN_OUTCOME && !check->running)
+		check->last.state = RUN_GRANTED;
+	if (summary->success_ms > check->success_ms) {
+		const bool latest = check->last.outcome == OUTCOME_EXIT;
 
-		standing->success = latest ? standing->last : (struct run){0};
-		standing->success_ms = recall->success_ms;
+		check->success = latest ? check->last : (struct run){0};
+		check->success_ms = summary->success_ms;
 	}
-	standing->untold_ms = MAX(standing->untold_ms, recall->untold_ms);
+	check->untold_ms = MAX(check->untold_ms, summary->untold_ms);
 }
 
-void standing_recall(struct standing *standing, const struct recall *recall,
+void health_check_add_summary(struct health_check *check, const struct job_summary *summary,
 	const struct stats_query *query, int64_t within_ms)
 {
 	const struct coverage *log = &query->coverage;
 	const int64_t from_ms = query->now_ms - within_ms;
 	const bool covered =
-		log_covers(log, from_ms) || MAX(recall->whole_ms, log->loss_ms) <= from_ms;
+		log_covers(log, from_ms) || MAX(summary->whole_ms, log->loss_ms) <= from_ms;
 
-	assert(standing_is_open(standing));
-	recall_merge(standing, recall);
-	if (is_new(standing, within_ms))
+	assert(health_check_is_open(check));
+	job_summary_merge(check, summary);
+	if (is_new(check, within_ms))
 		return;
 	if (within_ms)
-		standing->verdict = period_judge(standing, covered, query->now_ms, within_ms);
-	else if (standing->last.token == recall->last.token &&
-		run_end_ms(&standing->last) >= log->loss_ms)
-		standing->verdict = run_judge(&standing->last);
+		check->verdict = period_judge(check, covered, query->now_ms, within_ms);
+	else if (check->last.token == summary->last.token &&
+		run_end_ms(&check->last) >= log->loss_ms)
+		check->verdict = run_judge(&check->last);
 	else
-		standing->verdict = &gap;
+		check->verdict = &gap;
 }
 
 static void age_spell(struct text *text, const char *title, int64_t ended_ms, int64_t now_ms)
@@ -181,11 +183,12 @@ static void run_spell(struct text *text, const char *title, const struct run *ru
 	text_put(text, run->host);
 }
 
-void standings_spell(struct text *text, const struct standing *all, size_t count, int64_t now_ms)
+void health_check_spell(
+	struct text *text, const struct health_check *all, size_t count, int64_t now_ms)
 {
 	char outcome[RUN_WORD];
 
-	for (const struct standing *one = all; one < all + count; one++) {
+	for (const struct health_check *one = all; one < all + count; one++) {
 		text_printf(text, "%s: %s", one->name, one->verdict->phrase);
 		if (one->last.token) {
 			run_spell(text, "last run", &one->last, now_ms);
@@ -212,12 +215,13 @@ static void member_write(struct text *text, const char *key, const struct run *r
 	run_write(text, run);
 }
 
-void standings_write(struct text *text, const struct standing *all, size_t count, int64_t now_ms)
+void health_check_write(
+	struct text *text, const struct health_check *all, size_t count, int64_t now_ms)
 {
 	text_put(text, "{");
 	text_key_time(text, "now", now_ms);
 	text_put(text, ",\"names\":[");
-	for (const struct standing *one = all; one < all + count; one++) {
+	for (const struct health_check *one = all; one < all + count; one++) {
 		text_element(text);
 		text_put(text, "{");
 		text_key_string(text, "name", one->name);
@@ -233,7 +237,7 @@ void standings_write(struct text *text, const struct standing *all, size_t count
 	text_put(text, "]}\n");
 }
 
-void standings_measure(struct text *text, const struct standing *all, size_t count)
+void health_check_measure(struct text *text, const struct health_check *all, size_t count)
 {
 	static const char *const metrics[][2] = {
 		{"success_timestamp_seconds", "When the last successful run ended, or 0."},
@@ -244,7 +248,7 @@ void standings_measure(struct text *text, const struct standing *all, size_t cou
 	for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++) {
 		text_printf(text, "# HELP lokt_last_%s %s\n", metrics[i][0], metrics[i][1]);
 		text_printf(text, "# TYPE lokt_last_%s gauge\n", metrics[i][0]);
-		for (const struct standing *one = all; one < all + count; one++) {
+		for (const struct health_check *one = all; one < all + count; one++) {
 			const int64_t values[] = {one->success_ms / 1000,
 				run_end_ms(&one->last) / 1000, one->verdict->code,
 				(int64_t)one->running};

@@ -1,9 +1,9 @@
 /* Decides the verdict of `lokt last` for each job, and formats the verdicts as text, JSON or metrics. */
-#ifndef TOOLS_STATS_STANDING_H
-#define TOOLS_STATS_STANDING_H
+#ifndef TOOLS_STATS_HEALTH_CHECK_H
+#define TOOLS_STATS_HEALTH_CHECK_H
 
 #include "core/base/text.h"
-#include "recall.h"
+#include "job_summary.h"
 #include "stats_query.h"
 
 /* What `lokt last` concludes about a job: an exit code, a word for the JSON output, and a phrase for the text output. */
@@ -13,7 +13,7 @@ struct verdict {
 };
 
 /* What `lokt last` knows about the runs of one job. `last` and `success` have the token 0 if there is no such run. */
-struct standing {
+struct health_check {
 	const char *name;
 	bool logged; /* true if the name occurs at all in the audit log or status.json */
 	struct run last, success; /* the last run that ended, and the last that succeeded */
@@ -24,38 +24,40 @@ struct standing {
 	int64_t untold_ms; /* when a run last ended without reporting an exit code, or 0 */
 	uint64_t running;  /* the number of the lock's current holders */
 	int64_t held_ms;   /* how long the oldest current holder has held the lock, or 0 */
-	const struct verdict *verdict; /* whether the job is healthy; set by standing_judge() */
+	const struct verdict *verdict; /* whether the job is healthy; set by health_check_judge() */
 };
 
-/* Adds one of a job's runs to what `standing` knows about the job. `coverage` describes the part of the audit log that
+/* Adds one of a job's runs to what `check` knows about the job. `coverage` describes the part of the audit log that
  * has been read so far. */
-void standing_add(
-	struct standing *standing, const struct run *run, const struct coverage *coverage);
+void health_check_add(
+	struct health_check *check, const struct run *run, const struct coverage *coverage);
 
-/* Lowers standing::success_ms to the time of the last success in jobs.json (`records`), if that is earlier. Call it if
+/* Lowers health_check::success_ms to the time of the last success in jobs.json (`records`), if that is earlier. Call it if
  * the hold may have outlasted the successful command (run::lingered). The time from the audit log is then the end of the
  * hold, which is too late. */
-void standing_backdate(struct standing *standing, const cJSON *records);
+void health_check_backdate(struct health_check *check, const cJSON *records);
 
-/* Decides whether the job is healthy, and sets standing::verdict. `within_ms` is the value of --within, or 0. If
+/* Decides whether the job is healthy, and sets health_check::verdict. `within_ms` is the value of --within, or 0. If
  * `current` is false, the newest runs may be missing, and the verdict is "unavailable". */
-void standing_judge(struct standing *standing, const struct stats_query *query, int64_t within_ms,
-	bool current);
+void health_check_judge(struct health_check *check, const struct stats_query *query,
+	int64_t within_ms, bool current);
 
 /* Returns true if the audit log gave no verdict, because it has a gap or no finished run of the job. jobs.json may then
  * give one. */
-bool standing_is_open(const struct standing *standing);
+bool health_check_is_open(const struct health_check *check);
 
-/* Adds the job's runs from jobs.json (`recall`) to `standing`, and decides the verdict again. Call it only if the audit
- * log gave no verdict, as standing_is_open() reports. */
-void standing_recall(struct standing *standing, const struct recall *recall,
+/* Adds the job's runs from jobs.json (`summary`) to `check`, and decides the verdict again. Call it only if the audit
+ * log gave no verdict, as health_check_is_open() reports. */
+void health_check_add_summary(struct health_check *check, const struct job_summary *summary,
 	const struct stats_query *query, int64_t within_ms);
 
 /* Appends the verdicts of `count` jobs to `text`, as one readable line for each job. */
-void standings_spell(struct text *text, const struct standing *all, size_t count, int64_t now_ms);
+void health_check_spell(
+	struct text *text, const struct health_check *all, size_t count, int64_t now_ms);
 /* Appends the verdicts of `count` jobs to `text`, as one JSON object. */
-void standings_write(struct text *text, const struct standing *all, size_t count, int64_t now_ms);
+void health_check_write(
+	struct text *text, const struct health_check *all, size_t count, int64_t now_ms);
 /* Appends the verdicts of `count` jobs to `text`, as metrics for Prometheus. */
-void standings_measure(struct text *text, const struct standing *all, size_t count);
+void health_check_measure(struct text *text, const struct health_check *all, size_t count);
 
 #endif
