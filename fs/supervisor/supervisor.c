@@ -136,10 +136,11 @@ static void stop_note(struct supervisor *supervisor)
 /* The server serves: whoever waits for that is told, once. */
 static void server_serves(struct supervisor *supervisor)
 {
+	/* The command that still waits for a stopped start fails, so that start must leave no notes. */
+	const bool cancelled = supervisor->stopping && supervisor->launcher >= 0;
 	char word;
 
-	/* A start that was cancelled must leave no notes, even if its server has got this far. */
-	if (read(supervisor->ready, &word, 1) == 1 && (supervisor->told || !supervisor->stopping)) {
+	if (read(supervisor->ready, &word, 1) == 1 && !cancelled) {
 		supervisor->served = true;
 		if (!supervisor->told) { /* only now: a mount that fails leaves the earlier notes */
 			start_note(supervisor);
