@@ -4,6 +4,7 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need strace
+is_root || skip "only root can mount under strace, which disables the setuid bit of fusermount3"
 strace -o /dev/null true 2>/dev/null || skip "strace cannot trace here"
 # settled: the traced daemon serves, or has ended.
 settled() {
@@ -44,7 +45,7 @@ for when in 1 2 3 4 5 6; do
 done
 
 older=$(lib_stored | tail -n 2 | head -n 1)
-start_failing "${older##*/}" %%stat,openat || fail "no start without an older file"
+start_failing "${older##*/}" %%stat,openat || fail "no start without an older file: $(<said)"
 finish "an older file"
 
 start_failing contents openat || fail "no start without contents/"
