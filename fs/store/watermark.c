@@ -37,7 +37,7 @@ static struct line line_read(int dir, const char *name)
 
 static struct line line_of_tokens(uint64_t mark)
 {
-	struct line line;
+	struct line line = {0};
 
 	line.len = (size_t)snprintf(line.text, sizeof(line.text), "%020" PRIu64 "\n", mark);
 	return line;
@@ -45,7 +45,7 @@ static struct line line_of_tokens(uint64_t mark)
 
 static struct line line_of_end(const struct chain_head *head)
 {
-	struct line line;
+	struct line line = {0};
 
 	line.len = (size_t)snprintf(
 		line.text, sizeof(line.text), "%020" PRIu64 " %s\n", head->seq, head->h);
