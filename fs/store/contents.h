@@ -73,7 +73,7 @@ void contents_bury(struct contents *contents, uint64_t node);
  * deletions are final. */
 void contents_sweep(struct contents *contents, int state);
 
-/* Finds the size of a file on the disk and the time of its last write. Returns false with errno set. */
+/* Finds the size of a file on the disk and the time of its last write. On failure, returns false with errno set. */
 bool contents_look(
 	struct contents *contents, int state, uint64_t node, uint64_t *size, int64_t *mtime_ns);
 

@@ -36,7 +36,7 @@ int note_tokens_raise(int dir, uint64_t mark);
 /* The line that was seen last; `seq` is 0 if that is not known. */
 struct chain_head note_end(int dir);
 
-/* The same, into `head`. Returns false, with errno set, if the file cannot be read. */
+/* Reads what note_end() returns into `head`. Returns false, with errno set, if the file cannot be read. */
 bool note_end_read(int dir, struct chain_head *head);
 
 /* Says which it is. That it cannot be said is no error. */

@@ -57,7 +57,7 @@ static bool noted_find(struct options options, char *likely, struct served *note
 	return true;
 }
 
-/* Gives `path` the spelling of `other`, if both lead to one directory. */
+/* Replaces `path` by `other` if both lead to one directory, so that strcmp() finds them equal. */
 static void spelling_match(char path[PATH_MAX], const char *other)
 {
 	if (served_same_place(path, other))
