@@ -60,9 +60,11 @@ class OvertimeLane(Lane):
         super().prepare(kind, host)
 
     def meet(self, kind: str, text: str) -> bool:
-        """Aims at another job if this one ran out of time while the other lanes prepared."""
-        if self.job and not self.job.works() and not (self.rotate(self.host, full=False) and self.await_waiter()):
-            self.replace()
+        """Aims at job after job until one still works. While its server restarts, a look at the queue can outlast a job."""
+        end = time.monotonic() + self.patience
+        while self.job and not self.job.works() and time.monotonic() < end:
+            if not (self.rotate(self.host, full=False) and self.await_waiter()):
+                self.replace()
         return super().meet(kind, text)
 
     def linger(self, job: Job) -> None:
