@@ -18,13 +18,13 @@
 #define UNSEEN (1ULL << 20) /* more than the changes between two lines */
 
 /* Contents that are missing or cut. */
-struct loss {
+struct contents_loss {
 	unsigned count;
 	char path[PATH_ROOM]; /* of the first */
 	uint64_t has, had;    /* its bytes, now and by the log */
 };
 
-static void loss_add(struct loss *loss, const struct node *node, uint64_t has)
+static void loss_add(struct contents_loss *loss, const struct node *node, uint64_t has)
 {
 	const struct dentry *entry = container_of(node->names.next, struct dentry, same);
 
@@ -44,7 +44,7 @@ static bool is_later(int64_t ns, int64_t logged_ns)
 
 /* Compares a file with its contents on the disk. */
 static void contents_compare(
-	struct host *host, const struct node *node, bool unseen, struct loss *loss)
+	struct host *host, const struct node *node, bool unseen, struct contents_loss *loss)
 {
 	struct change change = {.node = node->number, .version = node->version + UNSEEN};
 	struct event event = {.kind = EVENT_WRITE, .change = &change};
@@ -66,7 +66,7 @@ static void contents_compare(
 void files_compare(struct host *host, bool unseen)
 {
 	const struct engine *engine = host->engine;
-	struct loss loss = {0};
+	struct contents_loss loss = {0};
 
 	for (const struct node *node = NULL;
 		(node = node_after(engine, node ? node->number : NODE_ROOTS));)

@@ -224,9 +224,9 @@ static uint64_t jump_record(struct host *host, bool again)
 	struct journal *journal = &host->journal;
 	const bool restored = journal->restored && !again;
 	const uint64_t next = host_next_token(host);
-	uint64_t least = 0, token = 0;
-	const enum loss loss = note_loss(journal->disk.dir, &least);
-	const bool lost = loss != LOSS_NONE && least > next;
+	const uint64_t least = journal->least_token;
+	const bool lost = journal->loss != LOSS_NONE && least > next;
+	uint64_t token = 0;
 	struct record *record;
 
 	if (!restored && !lost)
@@ -237,7 +237,7 @@ static uint64_t jump_record(struct host *host, bool again)
 	if (restored)
 		token = recovery_token_restored(&journal->found, next, record->wall_ms);
 	record->next_token = lost && least > token ? least : token;
-	strcpy(record->detail, lost ? loss_word(loss) : "restored");
+	strcpy(record->detail, lost ? loss_word(journal->loss) : "restored");
 	if (!lost)
 		message(LOG_NOTICE,
 			"%s is restored from a backup, so tokens continue from %" PRIu64,

@@ -11,6 +11,7 @@
 #include <sys/types.h>
 
 #include "core/base/chain.h"
+#include "core/base/loss.h"
 #include "core/engine.h"
 #include "fs/carry/log_mark.h"
 #include "fs/log/local/disk.h"
@@ -40,7 +41,9 @@ struct journal {
 	char boot[DETAIL_MAX + 1];
 	char mount[DETAIL_MAX + 1]; /* ours, and those that holds may still be of: see mount_id.h */
 	struct recovery found;      /* at the start */
-	struct seen *seen;          /* its last line, for the next server */
+	enum loss loss;             /* as note_loss() read it at the start */
+	uint64_t least_token;       /* after that loss */
+	struct seen *seen;          /* the log's last line, for the next server */
 	struct debt *debt;          /* likewise, or NULL */
 	struct copier *copier;      /* in a cluster; owned. See copier.h before using `disk` */
 };

@@ -10,6 +10,7 @@
 #include "core/base/timer.h"
 #include "fs/store/member.h"
 #include "fs/store/state_file.h"
+#include "fs/store/watermark.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
 #include "journal.h"
@@ -48,6 +49,9 @@ bool journal_open(
 			"cannot use %s alone: it belongs to a host of a cluster; mount with cluster=%s; "
 			"to leave the cluster, run lokt export there, and lokt import on a mount with another state=",
 			state, member.name);
+	} else if (!note_loss(journal->disk.dir, &journal->loss, &journal->least_token)) {
+		message(LOG_ERR, "cannot read %s/" LOSS_NOTE ": %s; check the disk", state,
+			strerror(errno));
 	} else if (recover(&journal->disk, &known, &journal->engine, &journal->chain,
 			   &journal->found)) {
 		journal->outdated =

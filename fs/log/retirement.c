@@ -21,12 +21,18 @@
 
 #define FLOOR "floor"
 
-static uint64_t floor_read(int dir)
+/* Sets `floor` to 0 if there is no such file. Returns false after a message if it cannot be read. */
+static bool floor_read(int dir, const char *state, uint64_t *floor)
 {
 	char text[32];
 
-	file_load(dir, FLOOR, text, sizeof(text));
-	return strtoull(text, NULL, 10);
+	if (file_load(dir, FLOOR, text, sizeof(text)) < 0 && file_unreadable(errno)) {
+		message(LOG_ERR, "cannot read %s/" FLOOR ": %s; check the disk", state,
+			strerror(errno));
+		return false;
+	}
+	*floor = strtoull(text, NULL, 10);
+	return true;
 }
 
 /* Returns 0 or an errno. */
@@ -134,11 +140,14 @@ bool retirement_begin(struct retirement *retirement, const char *state, const ch
 	int dir = open(state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	uint64_t token = 0;
 
-	*retirement = (struct retirement){.floor = floor_read(dir)};
-	const bool ok = dir < 0 || is_member(dir) || !has_log(dir) ||
-		(log_is_idle(dir, state, cluster, &token) &&
-			log_retire(retirement, dir, state, token));
+	*retirement = (struct retirement){0};
+	if (dir < 0)
+		return true;
+	bool ok = floor_read(dir, state, &retirement->floor);
 
+	if (ok && !is_member(dir) && has_log(dir))
+		ok = log_is_idle(dir, state, cluster, &token) &&
+			log_retire(retirement, dir, state, token);
 	file_close(&dir);
 	return ok;
 }

@@ -174,14 +174,16 @@ void note_synced_write(int dir, uint64_t offset)
 		fremovexattr(dir, SYNCED); /* the old value would hide the loss of later lines */
 }
 
-enum loss note_loss(int dir, uint64_t *token)
+bool note_loss(int dir, enum loss *loss, uint64_t *token)
 {
 	char text[LOSS_TEXT] = "";
-	const enum loss loss = readlinkat(dir, LOSS_NOTE, text, sizeof(text) - 1) > 0
-		? loss_parse(text, token)
-		: LOSS_NONE;
 
-	return loss != LOSS_NONE && *token < NOTE_TOKENS_MOST ? loss : LOSS_NONE;
+	if (readlinkat(dir, LOSS_NOTE, text, sizeof(text) - 1) < 0 && errno != EINVAL &&
+		file_unreadable(errno))
+		return false;
+	if ((*loss = loss_parse(text, token)) != LOSS_NONE && *token >= NOTE_TOKENS_MOST)
+		*loss = LOSS_NONE;
+	return true;
 }
 
 int note_loss_write(int dir, enum loss loss, uint64_t token)

@@ -50,8 +50,9 @@ uint64_t note_synced(int dir);
  * line that a client relies on. A failure is no error. */
 void note_synced_write(int dir, uint64_t offset);
 
-/* Returns the loss that was noted, with the least token from then on, or LOSS_NONE. */
-enum loss note_loss(int dir, uint64_t *token);
+/* Reads the loss that was noted, or LOSS_NONE, and the least token from then on. Returns false, with errno set, if the link
+ * cannot be read. */
+bool note_loss(int dir, enum loss *loss, uint64_t *token);
 
 /* Notes a loss in place of any earlier one. Returns 0 or an errno. */
 int note_loss_write(int dir, enum loss loss, uint64_t token);

@@ -14,7 +14,7 @@ settled() {
 start_failing() {
 	ASAN_OPTIONS=${ASAN_OPTIONS-}:detect_leaks=0 strace -f -o "$T/trace" -P "$1" -P "$S/$1" \
 		-e "trace=$2" -e "inject=$2:error=EIO:when=${3-1+}" \
-		"$LOKTFS" -f -o "state=$S,audit_max=64K" "$M" 2>"$T/said" &
+		"$LOKTFS" -f -o "state=$S,audit_max=64K${joining-}" "$M" 2>"$T/said" &
 	tracer=$!
 	wait_until 20 settled || fail "$1: the daemon neither serves nor ends"
 	[ -e "$M/status.json" ] && lokt_started
@@ -69,3 +69,17 @@ above=$(status y .holder.token)
 [ "$above" -gt "$token" ] || fail "token $above comes after $token"
 let_go "$holder"
 finish end
+
+# Only the link `lost` shows that the tokens must jump.
+ln -sf state-outdated:$((above + 1000000000)) "$S/lost"
+! start_failing lost readlinkat || fail "a start with token $(jq .token "$L/x"), although tokens must jump"
+check "the reason" told "cannot read $S/lost"
+finish lost
+
+# After a crash in a join, only the file `floor` has the single host's last token.
+S=$T/joining joining=,cluster=test,etcd=http://127.0.0.1:1
+mkdir -m 700 "$S"
+echo 1000000 >"$S/floor"
+! start_failing floor openat || fail "a join without the floor of its tokens"
+check "the reason: $(<said)" told "cannot read $S/floor"
+finish floor
