@@ -12,7 +12,7 @@ endforeach
 sim_calls = []
 foreach name : [
   'open64', 'openat64', 'mkdir', 'mkdirat', 'flock', 'write', 'pwrite64', 'pread64', 'ftruncate64', 'fsync',
-  'fstatvfs64', 'getentropy', 'fsetxattr', 'fgetxattr',
+  'fstatvfs64', 'getentropy', 'fsetxattr', 'fgetxattr', 'readlinkat',
   'fdatasync', 'renameat', 'renameat2', 'fallocate64', 'unlinkat', 'fstat64', 'fstatat64',
   'stat64', 'fdopendir', 'readdir64', 'closedir', 'dprintf', 'close', 'read', 'poll',
   'timerfd_create', 'timerfd_settime', 'signalfd', 'sigprocmask', 'signal', 'epoll_create1',

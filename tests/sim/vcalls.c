@@ -392,6 +392,13 @@ ssize_t __wrap_fgetxattr(int fd, const char *name, void *value, size_t room)
 	return snprintf(value, room, "%s", world->synced_note);
 }
 
+/* The virtual disk has no symbolic links. */
+ssize_t __wrap_readlinkat(int dir, const char *name, char *target, size_t room)
+{
+	(void)dir, (void)name, (void)target, (void)room;
+	return oops(ENOENT);
+}
+
 /* As on XFS, a full disk refuses even a range that is allocated. */
 int __wrap_fallocate64(int fd, int mode, off_t offset, off_t len)
 {
