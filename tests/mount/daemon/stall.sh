@@ -10,6 +10,7 @@ lokt_start
 stalled() {
 	local begin
 	begin=$(now_ms)
+	: >"$T/renews"
 	"$TRY" "open:rw:$L/renewed@ttl=$1s" pause write:renew read pause close >"$T/renews" &
 	renews=$!
 	wait_until 5 grep -q '^open OK' "$T/renews" || fail "not granted"

@@ -121,6 +121,7 @@ rm -rf "${S:?}"/*
 elsewhere
 hold ours ours
 hold short short@ttl=2s
+: >"$T/theirs"
 nsenter -t "$place" -p "$TRY" "open:rw:$L/theirs" pause >"$T/theirs" 2>&1 &
 wait_until 5 grep -q '^open OK' "$T/theirs" || fail "not granted: $(cat "$T/theirs")"
 leave

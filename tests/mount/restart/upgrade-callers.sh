@@ -15,6 +15,7 @@ device() {
 }
 # callers COMMAND…: in the background, until it has done what it can; its process id is in `started`.
 callers() {
+	: >"$T/calls" # or the wait below may find the "done" of the last call
 	"$@" >"$T/calls" 2>&1 &
 	started=$!
 	wait_until 30 grep -q "done" "$T/calls" || fail "they do not get on: $* $(cat "$T/calls")"
