@@ -39,7 +39,7 @@ lokt_sources = files(
   'commands/jobs/page/markup.c', 'commands/jobs/page/page.c', 'commands/jobs/page/ticks.c',
   'commands/mount/ctrl_c.c', 'commands/mount/launch.c', 'commands/mount/mount.c', 'commands/mount/operand.c',
   'commands/mount/own_systemd.c', 'commands/mount/own_unit.c', 'commands/mount/service.c',
-  'commands/mount/unit_file.c', 'commands/mount/unmount.c',
+  'commands/mount/unit_file.c', 'commands/mount/unit_progress.c', 'commands/mount/unmount.c',
   'commands/move/archive.c', 'commands/move/archive_check.c', 'commands/move/archive_parse.c', 'commands/move/archive_read.c', 'commands/move/archive_write.c',
   'commands/move/conflict.c', 'commands/move/declarations.c', 'commands/move/export.c', 'commands/move/import.c', 'commands/move/item.c', 'commands/move/limits.c',
   'commands/move/site.c', 'commands/move/tree.c', 'commands/move/tree_put.c',

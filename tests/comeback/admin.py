@@ -45,13 +45,17 @@ class Admin:
         options = None if machine.is_mounted() else ask('loktfs', '--options', machine.point).strip()
         return Lasting(machine.unit_files(), options, machine.state() is not None)
 
-    def start(self, program: str, words: list[str]) -> None:
-        machine, options, boot = self.machine, self.options(words), '--boot' in words
-        line = f'{program} {machine.point}' + f' -o {options}' * bool(options) + ' --boot' * boot
+    def command_run(self, program: str, words: list[str]) -> tuple[str, Answer]:
+        options = self.options(words)
+        line = f'{program} {self.machine.point}' + f' -o {options}' * bool(options) + ' --boot' * ('--boot' in words)
         keys = next((word for word in words if word in KEYS), '')
-        before = self.lasting()
         with etc_full('no-inodes' in words) if {'full', 'no-inodes'} & set(words) else contextlib.nullcontext():
-            answer = machine.run(line, keys)
+            return line, self.machine.run(line, keys)
+
+    def start(self, program: str, words: list[str]) -> None:
+        machine, boot = self.machine, '--boot' in words
+        before = self.lasting()
+        line, answer = self.command_run(program, words)
         if answer.code < 0 and not machine.systemd:  # the daemon may outlast the command for a moment
             wait_until(lambda: not machine.daemons(), 'rule 1: the daemon of an interrupted command stays', 15)
         machine.settle()
@@ -67,6 +71,21 @@ class Admin:
 
     def do_loktfs(self, words: list[str]) -> None:
         self.start('loktfs', words)
+
+    def do_retrying(self, words: list[str]) -> None:
+        machine = self.machine
+        machine.stop()
+        with machine.unit_retrying():
+            before = self.lasting()
+            line, answer = self.command_run('lokt mount', words)
+            if machine.state():  # the unit does not suit these options, so the command has mounted without it
+                machine.run(f'systemctl stop {machine.unit}')
+                self.look(line, answer)
+                return
+            rules.failure_judge(before, self.lasting(), may_serve=False)
+            wait_until(machine.unit_attempts, 'rule 1: a failed command has stopped a unit that was retrying', 15)
+        wait_until(lambda: machine.state() or 'loktfs: ' in machine.journal(self.began), 'the unit does not go on')
+        self.look()
 
     def do_restart(self, _: list[str]) -> None:
         self.machine.stop()

@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 UNITS = Path('/etc/systemd/system')
+BROKEN = Path('/run/comeback-broken')  # while it exists, each start of the unit fails
 ETCD_PORT = 2379
 ETCD = f'127.0.0.1:{ETCD_PORT}'
 DEAD_ETCD = '127.0.0.1:2'  # refuses connections
@@ -57,12 +58,19 @@ def systemctl_pids(parent: int) -> set[str]:
     return {pid for pid in children if proc_read(pid, 'comm') == 'systemctl\n'}
 
 
+def awaits_restart(parent: int) -> bool:
+    return any('restart' in proc_read(pid, 'cmdline').split('\0') for pid in systemctl_pids(parent))
+
+
 def interrupt(command: subprocess.Popen[bytes], keys: str, is_held: Callable[[], bool]) -> None:
     """Sends the signals once the start is held up. Only a single Ctrl-C may leave the command waiting."""
     def ended() -> bool:
         return command.poll() is not None
 
-    wait_until(lambda: ended() or is_held(), 'the command neither ends nor starts a mount')
+    def waits() -> bool:  # a unit that retries also reaches the gate without the command
+        return is_held() and (not BROKEN.exists() or awaits_restart(command.pid))
+
+    wait_until(lambda: ended() or waits(), 'the command neither ends nor starts a mount')
     first = systemctl_pids(command.pid)
     if ended():
         return
@@ -179,6 +187,19 @@ class Machine:
         if self.is_mounted():
             self.run(f'umount {self.point}')
         wait_until(lambda: not self.daemons(), 'the daemon outlives its mount')
+
+    @contextlib.contextmanager
+    def unit_retrying(self) -> Iterator[None]:
+        """Starts the unit, and lets each of its attempts fail for a while."""
+        BROKEN.touch()
+        try:
+            self.run(f'systemctl start {self.unit}')
+            yield
+        finally:
+            BROKEN.unlink()
+
+    def unit_attempts(self) -> bool:
+        return ask('systemctl', 'is-active', self.unit).strip() == 'activating'
 
     def unit_rests(self) -> bool:
         """Returns true if the unit serves or is down. Stops a unit that retries a failed start."""

@@ -38,6 +38,8 @@ def story_draw(seed: int, systemd: bool) -> list[str]:
     steps = [f'mount {dice.choice(GOOD)} {dice.choice(["", "--boot" * systemd])}']
     for _ in range(dice.randint(1, 3)):
         steps += change_draw(dice, systemd) + [start_draw(dice, systemd)]
+    if systemd and dice.random() < 0.3:
+        steps.append(mount_draw(dice, systemd).replace('mount', 'retrying'))
     steps += ['stop', dice.choice(['mount', 'restart']) if systemd else 'mount']  # shows what has lasted
     return [' '.join(step.split()) for step in steps]
 

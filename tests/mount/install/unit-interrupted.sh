@@ -3,6 +3,7 @@
 # Ctrl-C in lokt mount -o leaves a unit as it was: in a pipeline, while systemd stalls, and for a user's own unit.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guest-lib.sh" || exit 1
+. "$lib_tree/tests/harness/interrupt-lib.sh" || exit 1
 
 guest_make
 guest_install
@@ -13,27 +14,9 @@ unit=loktfs@mnt-lokt.service
 drop_in=$G/etc/systemd/system/$unit.d/lokt-mount.conf
 ada='setpriv --reuid ada --regid ada --clear-groups env -C /home/ada HOME=/home/ada'
 
-# begin SCRIPT: starts it as a terminal would, and waits until it restarts a unit. Its process group is $group.
-begin() {
-	rm -f "$G/group"
-	inside setsid -w env --default-signal bash -c "echo \$\$ >/group; $1" >said 2>&1 &
-	command=$!
-	wait_until 20 inside pgrep -f '^systemctl .* restart ' || fail "no unit starts: $(<said)"
-	group=$(<"$G/group")
-}
-
-interrupt() {
-	inside bash -c "kill -INT -- -$group"
-}
-
-has_ended() {
-	! inside pgrep -g "$group" -x lokt
-}
-
 # restored: the command has ended, and the unit has its earlier options.
 restored() {
-	wait_until 10 has_ended || fail "the command continues: $(<said)"
-	wait "$command"
+	command_await
 	check "the unit's options" cmp before "$drop_in"
 }
 
@@ -43,27 +26,27 @@ check "the stop" inside systemctl stop $unit
 printf '[Service]\nExecStartPre=sleep 1000\n' >"${drop_in%/*}/slow.conf"
 
 # ---- Ctrl-C also ends the reader of the messages ----
-begin 'lokt mount -o state=/srv/bad 2>&1 | cat'
+command_begin 'lokt mount -o state=/srv/bad 2>&1 | cat'
 wait_until 20 inside pgrep -fx 'sleep 1000' || fail "the unit does not start"
 inside bash -c "kill -INT $(inside pgrep -g "$group" -x cat)" # first, so that the reader has surely gone
-interrupt
+command_signal INT
 restored
 wait_until 20 eval '! inside pgrep -fx "sleep 1000"' || fail "the unit still starts"
 
 # ---- the second Ctrl-C does not wait for systemd ----
-begin 'exec lokt mount -o state=/srv/bad'
-interrupt
+command_begin 'exec lokt mount -o state=/srv/bad'
+command_signal INT
 wait_until 10 grep 'Ctrl-C again' said || fail "no hint: $(<said)"
 wait_until 20 inside pgrep -f '^systemctl .* start ' || fail "it does not wait again"
 kill -STOP "$guest_init"
-interrupt
+command_signal INT
 restored
 kill -CONT "$guest_init"
 
 # ---- a user's failed start stays a failure ----
 wait_until 20 inside systemctl -q is-active "user@$(inside id -u ada)" || skip "the guest starts no systemd for a user"
 LOKT=inside code 0 sh -ec "$ada sh -ec 'lokt mount --boot ~/m; lokt lock --mount ~/m kept; fusermount3 -u ~/m'"
-begin "exec $ada lokt mount /home/ada/m -o state=/home/ada/new,cluster=c,etcd=127.0.0.1:1"
-interrupt
-! wait "$command" || fail "the command succeeds: $(<said)"
+command_begin "exec $ada lokt mount /home/ada/m -o state=/home/ada/new,cluster=c,etcd=127.0.0.1:1"
+command_signal INT
+! command_await || fail "the command succeeds: $(<said)"
 LOKT=inside code 0 sh -ec "$ada sh -ec 'lokt mount ~/m; lokt exists --mount ~/m kept; lokt unmount ~/m'"

@@ -38,17 +38,33 @@ enum patience ctrl_c_patience(void)
 	return (enum patience)patience;
 }
 
-static bool systemctl_call(bool user, const char *verb, const char *unit, bool quiet)
+/* A program inherits ignored signals. So it survives the second signal that timeout(1) or a closed terminal sends to the whole
+ * process group. */
+static void signals_ignore(void)
 {
-	const bool hurries = patience == PATIENCE_OVER;
-	const char *const argv[] = {"systemctl", user ? "--user" : "--system",
-		hurries ? "--no-block" : "-q", verb, unit, NULL};
+	for (size_t i = 0; i < NUMBERS; i++)
+		if (numbers[i] != SIGALRM)
+			signal(numbers[i], SIG_IGN);
+}
 
-	alarm(hurries ? 1 : 0);
+bool ctrl_c_call(const char *const argv[], bool quiet)
+{
+	if (patience == PATIENCE_OVER) {
+		signals_ignore();
+		alarm(1);
+	}
 	const int code = program_call(argv, NULL, 0, quiet);
 
 	alarm(0);
 	return code == 0;
+}
+
+static bool systemctl_call(bool user, const char *verb, const char *unit, bool quiet)
+{
+	const char *manner = patience == PATIENCE_OVER ? "--no-block" : "-q";
+
+	return ctrl_c_call(
+		ARGV("systemctl", user ? "--user" : "--system", manner, verb, unit), quiet);
 }
 
 bool ctrl_c_systemctl(bool user, const char *verb, const char *unit, bool quiet)
@@ -60,7 +76,7 @@ bool ctrl_c_systemctl(bool user, const char *verb, const char *unit, bool quiet)
 	if (!was_whole || patience != PATIENCE_SHORT)
 		return false;
 	if (strcmp(verb, "restart") == 0) {
-		say("waiting for the unit's start; press Ctrl-C again to cancel it, and to keep the earlier options");
+		say("still waiting for the unit to start; press Ctrl-C again to give up, and to leave the unit as it was");
 		verb = "start"; /* joins the job that is under way */
 	}
 	return patience == PATIENCE_SHORT && systemctl_call(user, verb, unit, quiet);

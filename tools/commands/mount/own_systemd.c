@@ -14,6 +14,7 @@
 #include "client/own_point.h"
 #include "client/setup.h"
 #include "ctrl_c.h"
+#include "unit_progress.h"
 
 #define START_MS 30000 /* for the user's systemd */
 
@@ -32,13 +33,24 @@ bool own_systemd_linger(void)
 }
 
 /* systemctl finds the private socket of the user's systemd by this variable, and then needs no bus. */
-bool own_systemd_do(const char *verb, const char *unit)
+static void runtime_export(void)
 {
 	char runtime[PATH_MAX];
 
 	snprintf(runtime, sizeof(runtime), OWN_RUNTIME, geteuid());
 	setenv("XDG_RUNTIME_DIR", runtime, 1);
+}
+
+bool own_systemd_do(const char *verb, const char *unit)
+{
+	runtime_export();
 	return ctrl_c_systemctl(true, verb, unit, true);
+}
+
+bool own_systemd_is_starting(const char *unit)
+{
+	runtime_export();
+	return unit_is_starting(true, unit);
 }
 
 /* It does not wait for user@.service to be active, which may itself wait for the mount. */

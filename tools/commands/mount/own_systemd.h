@@ -15,6 +15,9 @@ bool own_systemd_linger(void);
 /* Runs `systemctl --user VERB UNIT`, silently, and returns true if it succeeds. `unit` may be NULL. */
 bool own_systemd_do(const char *verb, const char *unit);
 
+/* Returns true if the user's systemd is trying to start `unit`, as unit_is_starting() defines it. */
+bool own_systemd_is_starting(const char *unit);
+
 /* Returns true if the user's systemd is running. If `loginctl enable-linger` is in effect, waits up to 30 s for that
  * systemd to start. */
 bool own_systemd_await(void);

@@ -23,6 +23,7 @@
 #include "ctrl_c.h"
 #include "own_systemd.h"
 #include "unit_file.h"
+#include "unit_progress.h"
 
 /* The daemon has no main process, since either of its two replaces the other. So systemd sees no failure if both are killed.
  * ExecStopPost fails if a dead mount is left, which restarts the unit. After an unmount it succeeds. */
@@ -45,6 +46,7 @@ struct own_unit {
 	char link[PATH_MAX]; /* enables it */
 	char request[PATH_MAX];
 	char self[PATH_MAX]; /* this program */
+	bool was_starting;   /* before this command, so a failure must not stop the unit */
 };
 
 /* Returns false if the mount point can have no unit. */
@@ -107,7 +109,7 @@ static int unit_request(const struct own_unit *unit, const struct launch *launch
 	char said[8192];
 	const bool cancelled = !started && ctrl_c_patience() != PATIENCE_WHOLE;
 
-	if (cancelled || (!started && access(unit->link, F_OK) != 0))
+	if (!unit->was_starting && (cancelled || (!started && access(unit->link, F_OK) != 0)))
 		own_systemd_do("stop", unit->name); /* ends the retries */
 	const ssize_t count = read(fd, said, sizeof(said));
 
@@ -138,6 +140,7 @@ static int unit_try(struct own_unit *unit, const struct launch *launch, bool boo
 		return -1;
 	char *earlier = json_slurp(unit->path);
 
+	unit->was_starting = own_systemd_is_starting(unit->name);
 	ctrl_c_defer();
 	const bool provided =
 		unit_provide(unit, !enabled || boot) && ctrl_c_patience() == PATIENCE_WHOLE;
@@ -145,6 +148,8 @@ static int unit_try(struct own_unit *unit, const struct launch *launch, bool boo
 
 	if (code != CODE_OK && (!enabled || boot))
 		unit_file_restore(unit->path, earlier);
+	if (code != CODE_OK && provided && unit->was_starting)
+		unit_start_over(true, unit->name);
 	ctrl_c_resume(code != CODE_OK);
 	free(earlier);
 	return code;

@@ -15,11 +15,20 @@
 #include "core/base/mount_advice.h"
 #include "ctrl_c.h"
 #include "unit_file.h"
+#include "unit_progress.h"
 
 #define DROP_IN                                                                                    \
 	"lokt-mount.conf" /* sorts before the override.conf of systemctl edit, which so wins */
 #define STOCK_END "state=%S/lokt/%i $OPTIONS %f"
 #define JOURNAL_TEXT 16384
+
+/* One attempt of this command to start or enable the unit of a mount point. */
+struct unit_attempt {
+	const char *point;
+	char unit[UNIT_ROOM];
+	bool chosen; /* the command has set the unit's options */
+	bool was_starting; /* systemd was already trying to start the unit, so a failure must not stop it */
+};
 
 /* systemd replaces ${NAME} and $$ also in the text of %f, so the unit would mount somewhere else. */
 static bool has_variable(const char *point)
@@ -133,7 +142,8 @@ static void drop_in_settle(char *path, const char *text)
 }
 
 /* Gives the unit the options of `launch`, and calls `act`. If either fails, it restores the unit's earlier options. */
-static bool options_try(const struct launch *launch, bool (*act)(const char *point))
+static bool options_try(const struct launch *launch, const struct unit_attempt *attempt,
+	bool (*act)(const struct unit_attempt *))
 {
 	static char extras[2 * LAUNCH_OPTIONS];
 	char path[PATH_MAX];
@@ -147,12 +157,15 @@ static bool options_try(const struct launch *launch, bool (*act)(const char *poi
 	const bool loaded = !changes ||
 		(drop_in_write(path, extras) &&
 			ctrl_c_systemctl(false, "daemon-reload", NULL, false));
-	const bool done = loaded && ctrl_c_patience() == PATIENCE_WHOLE && act(launch->point);
+	const bool done = loaded && ctrl_c_patience() == PATIENCE_WHOLE && act(attempt);
 
 	/* Remove a drop-in without options only after success. On a full disk, a removed file could not be restored. */
 	if (changes && (!done || !*extras)) {
 		drop_in_settle(path, done ? NULL : earlier);
-		ctrl_c_systemctl(false, "daemon-reload", NULL, false);
+		if (!done && attempt->was_starting)
+			unit_start_over(false, attempt->unit);
+		else
+			ctrl_c_systemctl(false, "daemon-reload", NULL, false);
 	}
 	ctrl_c_resume(!done);
 	free(earlier);
@@ -168,66 +181,69 @@ static void empty_state_remove(const char *point)
 	rmdir(path);
 }
 
+/* Returns the words that tell what the unit does after a failed attempt. */
+static const char *sequel_of(const struct unit_attempt *attempt)
+{
+	if (!attempt->chosen)
+		return ", and keeps retrying";
+	return attempt->was_starting ? ", and keeps retrying with its earlier options" : "";
+}
+
 /* Prints from the unit's journal why it has not `started`, or else the daemon's warnings about earlier locks. If this command
- * has `chosen` the options, any other state directory was asked for or has had its warning. */
-static void journal_repeat(const char *unit, struct timespec since, bool started, bool chosen)
+ * has chosen the options, any other state directory was asked for or has had its warning. */
+static void journal_repeat(const struct unit_attempt *attempt, struct timespec since, bool started)
 {
 	char from[48], match[UNIT_ROOM + 16], said[JOURNAL_TEXT] = "", *rest = said;
 	const char *cause = "see the system log";
 
 	snprintf(from, sizeof(from), "--since=@%lld.%06ld", (long long)since.tv_sec,
 		(long)since.tv_nsec / 1000);
-	snprintf(match, sizeof(match), "_SYSTEMD_UNIT=%s", unit);
+	snprintf(match, sizeof(match), "_SYSTEMD_UNIT=%s", attempt->unit);
 	program_call(ARGV("journalctl", "--sync"), NULL, 0, true);
 	program_call(
 		ARGV("journalctl", "-q", "-ocat", "-n20", from, match), said, sizeof(said), true);
 	for (const char *line; (line = strsep(&rest, "\n"));) {
 		const bool is_warning = strstr(line, WAS_SERVED) && !strstr(line, "cannot mount");
 
-		if (is_warning && started && !(chosen && strstr(line, NOW_USES)))
+		if (is_warning && started && !(attempt->chosen && strstr(line, NOW_USES)))
 			fprintf(stderr, "%s\n", line);
 		else if (!is_warning && *line)
 			cause = line;
 	}
 	if (!started)
-		say("%s does not start%s: %s", unit, chosen ? "" : ", and keeps retrying", cause);
+		say("%s does not start%s: %s", attempt->unit, sequel_of(attempt), cause);
 }
 
-/* Restarts the unit. After a failure it stops the unit, if this command has `chosen` the options or is cancelled. */
-static bool unit_restart(const char *point, bool chosen)
+/* Restarts the unit. If that fails with the command's own options or is cancelled, it stops a unit that was not starting. */
+static bool unit_restart(const struct unit_attempt *attempt)
 {
-	char unit[UNIT_ROOM];
 	struct timespec since;
 
-	unit_name(unit, SETUP_UNIT, point);
 	clock_gettime(CLOCK_REALTIME, &since);
-	const bool started = ctrl_c_systemctl(false, "restart", unit, true);
+	const bool started = ctrl_c_systemctl(false, "restart", attempt->unit, true);
 
-	if (!started && (chosen || ctrl_c_patience() == PATIENCE_OVER)) {
-		ctrl_c_systemctl(false, "stop", unit, false);
-		empty_state_remove(point);
+	if (!started && !attempt->was_starting &&
+		(attempt->chosen || ctrl_c_patience() == PATIENCE_OVER)) {
+		ctrl_c_systemctl(false, "stop", attempt->unit, false);
+		empty_state_remove(attempt->point);
 	}
 	if (ctrl_c_patience() != PATIENCE_OVER)
-		journal_repeat(unit, since, started, chosen);
+		journal_repeat(attempt, since, started);
 	return started;
 }
 
-static bool unit_start_chosen(const char *point)
+static bool unit_enable_await(const struct unit_attempt *attempt)
 {
-	return unit_restart(point, true);
-}
-
-static bool unit_enable_await(const char *point)
-{
-	char unit[UNIT_ROOM];
-
-	return ctrl_c_systemctl(false, "enable", unit_name(unit, SETUP_UNIT, point), false);
+	return ctrl_c_systemctl(false, "enable", attempt->unit, false);
 }
 
 bool service_start(const char *point)
 {
+	struct unit_attempt attempt = {.point = point};
+
+	attempt.was_starting = unit_is_starting(false, unit_name(attempt.unit, SETUP_UNIT, point));
 	ctrl_c_defer();
-	const bool started = unit_restart(point, false);
+	const bool started = unit_restart(&attempt);
 
 	ctrl_c_resume(!started);
 	return started;
@@ -235,10 +251,17 @@ bool service_start(const char *point)
 
 bool service_launch(const struct launch *launch)
 {
-	return options_try(launch, unit_start_chosen);
+	struct unit_attempt attempt = {.point = launch->point, .chosen = true};
+
+	attempt.was_starting =
+		unit_is_starting(false, unit_name(attempt.unit, SETUP_UNIT, launch->point));
+	return options_try(launch, &attempt, unit_restart);
 }
 
 bool service_enable(const struct launch *launch)
 {
-	return options_try(launch, unit_enable_await);
+	struct unit_attempt attempt = {.point = launch->point, .chosen = true};
+
+	unit_name(attempt.unit, SETUP_UNIT, launch->point);
+	return options_try(launch, &attempt, unit_enable_await);
 }

@@ -19,11 +19,12 @@ bool service_is_edited(const char *point);
 bool service_do(const char *verb, const char *point);
 
 /* Starts or restarts the systemd unit of the mount at `point`, and repeats the daemon's warnings about earlier locks. If the
- * start fails, prints the daemon's last message and returns false. The unit then keeps retrying. */
+ * start fails, prints the daemon's last message and returns false. The unit then keeps retrying. A signal that
+ * cancels the command stops the unit, unless it was starting already. */
 bool service_start(const char *point);
 
 /* Gives the unit launch::options in a drop-in file, and starts it as service_start() does. After a failure or a second Ctrl-C,
- * the unit is stopped and has its earlier options. Returns false after a message. */
+ * the unit has its earlier options, and is stopped unless it was starting already. Returns false after a message. */
 bool service_launch(const struct launch *launch);
 
 /* Gives the unit launch::options, and enables it. Returns false after a message; the unit then has its earlier options. */

@@ -1,0 +1,34 @@
+/* See unit_progress.h. */
+#include "unit_progress.h"
+
+#include <limits.h>
+#include <string.h>
+
+#include "base/system.h"
+#include "ctrl_c.h"
+
+bool unit_is_starting(bool user, const char *unit)
+{
+	const char *manager = user ? "--user" : "--system";
+	char job[PATH_MAX] = "", state[64] = "";
+
+	program_call(ARGV("systemctl", manager, "list-jobs", "--no-legend", "--full", unit), job,
+		sizeof(job), true);
+	if (strstr(job, " stop "))
+		return false;
+	if (strstr(job, " start ") || strstr(job, " restart "))
+		return true;
+	program_call(ARGV("systemctl", manager, "show", "--property=ActiveState", "--value", unit),
+		state, sizeof(state), true);
+	/* Without a stop job, a unit deactivates only to clean up between two attempts. */
+	return strcmp(state, "activating") == 0 || strcmp(state, "deactivating") == 0;
+}
+
+/* One shell runs both steps, so that they keep their order if systemd is slow and this process has ended. */
+void unit_start_over(bool user, const char *unit)
+{
+	const char *steps =
+		"systemctl $0 daemon-reload && exec systemctl $0 --no-block restart \"$1\"";
+
+	ctrl_c_call(ARGV("sh", "-c", steps, user ? "--user" : "--system", unit), true);
+}
