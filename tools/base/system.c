@@ -65,20 +65,31 @@ static void descriptor_replace(int target, const char *path, int flags)
 	}
 }
 
-/* Reads `fd` to its end, or until `room` is full. */
-static void text_read(int fd, char *out, size_t room)
+/* Returns true once `fd` can be read, or false if monotonic_ms() reaches `end_ms` first. With 0 it leaves the wait to read(2). */
+static bool input_await(int fd, int64_t end_ms)
+{
+	struct pollfd input = {.fd = fd, .events = POLLIN};
+	const int64_t left_ms = end_ms - monotonic_ms();
+
+	return end_ms == 0 || (left_ms > 0 && poll(&input, 1, (int)left_ms) > 0);
+}
+
+/* Reads `fd` to its end, until `room` is full, or until `end_ms`. */
+static void text_read(int fd, char *out, size_t room, int64_t end_ms)
 {
 	size_t len = 0;
 	ssize_t count;
 
-	while ((count = read(fd, out + len, room - 1 - len)) > 0)
+	while (input_await(fd, end_ms) && (count = read(fd, out + len, room - 1 - len)) > 0)
 		len += (size_t)count;
 	out[len - (len > 0 && out[len - 1] == '\n')] = '\0';
 }
 
-int program_call(const char *const argv[], char *out, size_t room, bool quiet)
+/* Starts a program, and reads its output unless `out` is NULL. Returns its pid, or -1. */
+static pid_t program_read(
+	const char *const argv[], char *out, size_t room, bool quiet, int64_t end_ms)
 {
-	int ends[2], status = -1;
+	int ends[2];
 	pid_t child;
 
 	output_flush();
@@ -94,11 +105,27 @@ int program_call(const char *const argv[], char *out, size_t room, bool quiet)
 	}
 	close(ends[1]);
 	if (out)
-		text_read(ends[0], out, room);
+		text_read(ends[0], out, room, end_ms);
 	close(ends[0]);
+	return child;
+}
+
+int program_call(const char *const argv[], char *out, size_t room, bool quiet)
+{
+	const pid_t child = program_read(argv, out, room, quiet, 0);
+	int status = -1;
+
 	return child > 0 && waitpid(child, &status, 0) == child && WIFEXITED(status)
 		? WEXITSTATUS(status)
 		: -1;
+}
+
+void program_call_within(const char *const argv[], char *out, size_t room, int64_t limit_ms)
+{
+	const pid_t child = program_read(argv, out, room, true, monotonic_ms() + limit_ms);
+
+	if (child > 0)
+		kill(child, SIGKILL);
 }
 
 int folder_make(const char *path, mode_t mode)

@@ -27,6 +27,10 @@ _Noreturn void program_run(const char *const argv[]);
  * Returns -1 if a signal killed the program, or no process could be created. */
 int program_call(const char *const argv[], char *out, size_t room, bool quiet);
 
+/* Stores what a program prints within `limit_ms`, as program_call() does with `quiet`, and then kills the program. It does not
+ * reap it, because a process that is stuck on a disk would not end. */
+void program_call_within(const char *const argv[], char *out, size_t room, int64_t limit_ms);
+
 /* Creates a folder and its missing parents, as `mkdir -p` does. Returns 0 or an errno. */
 int folder_make(const char *path, mode_t mode);
 

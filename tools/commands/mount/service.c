@@ -21,6 +21,10 @@
 	"lokt-mount.conf" /* sorts before the override.conf of systemctl edit, which so wins */
 #define STOCK_END "state=%S/lokt/%i $OPTIONS %f"
 #define JOURNAL_TEXT 16384
+/* A stalled journald must not hold up the command. It makes new lines readable before it syncs them, so that wait can be short.
+ * Reading gets longer, since a large journal on a cold disk is slow. */
+#define JOURNAL_SYNC_MS 2000
+#define JOURNAL_READ_MS 15000
 
 /* One attempt of this command to start or enable the unit of a mount point. */
 struct unit_attempt {
@@ -199,9 +203,9 @@ static void journal_repeat(const struct unit_attempt *attempt, struct timespec s
 	snprintf(from, sizeof(from), "--since=@%lld.%06ld", (long long)since.tv_sec,
 		(long)since.tv_nsec / 1000);
 	snprintf(match, sizeof(match), "_SYSTEMD_UNIT=%s", attempt->unit);
-	program_call(ARGV("journalctl", "--sync"), NULL, 0, true);
-	program_call(
-		ARGV("journalctl", "-q", "-ocat", "-n20", from, match), said, sizeof(said), true);
+	program_call_within(ARGV("journalctl", "--sync"), said, sizeof(said), JOURNAL_SYNC_MS);
+	program_call_within(ARGV("journalctl", "-q", "-ocat", "-n20", from, match), said,
+		sizeof(said), JOURNAL_READ_MS);
 	for (const char *line; (line = strsep(&rest, "\n"));) {
 		const bool is_warning = strstr(line, WAS_SERVED) && !strstr(line, "cannot mount");
 
