@@ -5,7 +5,7 @@ net_needs = [core]
 if nghttp2.found()
   net_sources = files(
     'address.c', 'calls.c', 'client.c', 'failure.c', 'grpc.c', 'identity.c', 'login.c', 'member.c', 'renewal.c',
-    'schema.c', 'tls.c', 'transport.c', 'view.c',
+    'schema.c', 'tls.c', 'transport.c', 'trust.c', 'view.c',
   )
   net_needs += [nghttp2, dependency('libssl', static: static), dependency('threads')]
 endif

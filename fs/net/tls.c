@@ -7,6 +7,8 @@
 #include <openssl/x509v3.h>
 #include <time.h>
 
+#include "trust.h"
+
 #define RECORD_BYTES 16384
 
 static const char *reason_of(unsigned long error)
@@ -24,16 +26,6 @@ static bool file_fail(
 		option, file, reason_of(ERR_peek_error()), what);
 }
 
-/* Parsing the system's bundle would block the server at each reconnect, so it is read once. */
-static bool trust_system(SSL_CTX *context)
-{
-	static X509_STORE *store;
-
-	if (!store && (store = X509_STORE_new()))
-		X509_STORE_set_default_paths(store);
-	return store && SSL_CTX_set1_verify_cert_store(context, store);
-}
-
 static bool files_load(
 	SSL_CTX *context, const struct client_options *options, struct failure *failure)
 {
@@ -44,7 +36,7 @@ static bool files_load(
 		return failure_local(failure, ENOMEM);
 	ERR_clear_error();
 	SSL_CTX_set_default_passwd_cb_userdata(context, no_passphrase);
-	if (options->ca && !SSL_CTX_load_verify_file(context, options->ca))
+	if (options->ca && !trust_file(context, options->ca))
 		return file_fail(failure, "ca", options->ca, "the certificate of etcd's CA");
 	if (!options->cert)
 		return true;
