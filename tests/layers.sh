@@ -7,7 +7,8 @@
 # fs/     core/, libfuse, POSIX; only the few files that speak FUSE include its header. Of the log it includes journal.h
 #         and its neighbours, never log/local/. Only fs/net/ uses OpenSSL and libnghttp2
 # tools/  core/base/; otherwise it uses the mount.
-#         Only tools/playground/ uses libcurl, and only its web/ uses libmicrohttpd
+#         Only tools/playground/ uses libcurl, and only its web/ uses libmicrohttpd.
+#         Only tools/base/json_exact.c calls cJSON's printer, which changes large integers
 # examples/   none of these: they use the mount
 # tests/  core/, and the mount; fuzz/ and sim/ the daemon too, and fuzz/ and guard/ the tools
 #
@@ -195,6 +196,11 @@ check_rules() {
 		sed -E 's/^\t(.*)/the README of fs\/cluster has no rule \1/; t; s/^/no code cites the rule /'
 }
 
+check_printer() {
+	(cd "$1" && grep -rnE --include='*.[ch]' '\<cJSON_Print' tools) | grep -v '^tools/base/json_exact\.c:' |
+		sed -E 's/^([^:]*):([0-9]+):.*/\1 prints JSON without json_format() in line \2/'
+}
+
 check_all() {
 	check_calls "$2"
 	check_includes "$1"
@@ -203,6 +209,7 @@ check_all() {
 	check_rules "$1"
 	check_shape "$1"
 	check_backend "$1"
+	check_printer "$1"
 }
 
 # breach FILE LINE [FINDING]: adds the line to a file of the broken tree, and prints how its finding must begin.
@@ -257,6 +264,7 @@ break_all() {
 	breach tools/base/b.c '  #  include "fs/serve/a.h"'
 	breach tools/playground/b.c '#include <microhttpd.h>'
 	breach tools/base/b.c '#include <curl/curl.h>'
+	breach tools/playground/b.c 'cJSON_PrintUnformatted(json);' 'tools/playground/b.c prints JSON'
 	breach examples/a.c '#include <fuse_lowlevel.h>'
 	breach examples/a.c '#include "core/engine.h"'
 	breach tests/a.c '#include "fs/serve/a.h"'

@@ -78,7 +78,7 @@ cJSON *json_parse(const char *text)
 
 	if (copy)
 		bytes_restore(copy, false);
-	object = cJSON_ParseWithOpts(copy ? copy : text, NULL, true);
+	object = json_parse_exact(copy ? copy : text);
 	free(copy);
 	if (object && !cJSON_IsObject(object)) {
 		cJSON_Delete(object);
@@ -167,7 +167,7 @@ cJSON *json_read_raw(const char *path)
 		return NULL;
 	bytes_restore(text, true);
 	errno = 0;
-	object = cJSON_Parse(text);
+	object = json_parse_exact(text);
 	free(text);
 	if (errno != ENOMEM)
 		errno = EBADMSG;

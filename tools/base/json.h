@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <cjson/cJSON.h>
+#include "json_exact.h"
 
 /* Runs its body with `item` declared as each element of an array, which may be NULL. */
 #define json_each_in(item, array)                                                                  \

@@ -141,7 +141,7 @@ int hosts_show(const struct mount *mount, bool json)
 		say("cannot list hosts: %s is mounted without cluster=; see lokt-cluster(7)",
 			mount->root);
 	} else if (json) {
-		char *text = cJSON_PrintUnformatted(cluster);
+		char *text = json_format(cluster);
 
 		puts(text ? text : "{}");
 		cJSON_free(text);

@@ -346,7 +346,7 @@ static int unlock_force(const struct wish *wish, cJSON *tokens, bool *cleared)
 /* {"name":"deploy","released":[91]} */
 static void tokens_print(const struct wish *wish, const cJSON *tokens, bool cleared)
 {
-	char *list = cJSON_PrintUnformatted(tokens);
+	char *list = json_format(tokens);
 
 	json_begin("name", wish->target.name);
 	printf(",\"released\":%s%s}\n", list ? list : "[]",

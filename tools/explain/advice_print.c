@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "advice.h"
+#include "base/json_exact.h"
 #include "base/output.h"
 #include "base/prose.h"
 
@@ -50,7 +51,7 @@ void advice_print_json(const struct advice *advice, cJSON *object)
 
 	for (size_t i = 0; i < advice->count; i++)
 		cJSON_AddItemToArray(commands, cJSON_CreateString(advice->lines[i].command));
-	char *text = cJSON_PrintUnformatted(object);
+	char *text = json_format(object);
 
 	puts(text ? text : "{}");
 	cJSON_free(text);

@@ -33,7 +33,7 @@ static void object_print(const cJSON *json, const char *description, bool first)
 	cJSON *copy = cJSON_Duplicate(json, true);
 
 	cJSON_AddStringToObject(copy, "description", description);
-	char *text = cJSON_PrintUnformatted(copy);
+	char *text = json_format(copy);
 
 	printf("%s%s", first ? "" : ",", text ? text : "null");
 	cJSON_free(text);

@@ -7,6 +7,7 @@
 
 #include "base/args.h"
 #include "base/commands.h"
+#include "base/json_exact.h"
 #include "base/output.h"
 
 static const struct {
@@ -86,7 +87,7 @@ static void json_print(const struct doctor *doctor)
 		cJSON_AddStringToObject(item, "todo", finding->todo);
 		cJSON_AddItemToArray(list, item);
 	}
-	text = cJSON_PrintUnformatted(all);
+	text = json_format(all);
 	puts(text ? text : "");
 	free(text);
 	cJSON_Delete(all);

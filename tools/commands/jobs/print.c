@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/json_exact.h"
 #include "base/moment.h"
 #include "base/output.h"
 #include "base/statusline.h"
@@ -162,7 +163,7 @@ bool job_rows_print_json(const struct job_rows *rows, const struct sample *sampl
 		cJSON_AddNumberToObject(all, "more", (double)more) &&
 		job_rows_add_json(all, "jobs", rows) &&
 		cJSON_AddItemReferenceToObject(all, "freezes", rows->freezes);
-	char *text = whole ? cJSON_PrintUnformatted(all) : NULL;
+	char *text = whole ? json_format(all) : NULL;
 
 	whole = text != NULL;
 	if (whole)

@@ -55,7 +55,7 @@ static bool mount_refuses(const struct mount *mount)
 static char *sample_write(const struct mount *mount)
 {
 	const bool current = cluster_confirm(mount, "@all") != CURRENT_UNKNOWN;
-	const char *point = cJSON_PrintUnformatted(cJSON_CreateString(mount->root));
+	const char *point = json_format(cJSON_CreateString(mount->root));
 	char path[PATH_MAX], *text = NULL;
 	char *status = mount_status_path(mount, NULL, path) == 0 ? json_slurp(path) : NULL;
 	char *records =

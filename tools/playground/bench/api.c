@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/json_exact.h"
 #include "bench.h"
 #include "base/output.h"
 #include "plan.h"
@@ -140,7 +141,7 @@ static void *watch(void *unused)
 {
 	for (char *last = NULL;; usleep(WATCH_US)) {
 		cJSON *status = shared_read();
-		char *text = cJSON_PrintUnformatted(status);
+		char *text = json_format(status);
 
 		if (text && (!last || strcmp(text, last) != 0))
 			events_publish(STREAM_BENCHMARK, text);

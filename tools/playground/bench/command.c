@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/args.h"
+#include "base/json_exact.h"
 #include "bench.h"
 #include "fixture.h"
 #include "load.h"
@@ -85,7 +86,7 @@ static int print(void)
 {
 	if (json) {
 		cJSON *status = result_json(&current);
-		char *text = cJSON_PrintUnformatted(status);
+		char *text = json_format(status);
 
 		puts(text ? text : "null");
 		free(text);

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/json_exact.h"
 #include "base/output.h"
 #include "plan.h"
 #include "playground/nodes/parts.h"
@@ -86,9 +87,13 @@ void shared_add_samples(cJSON *status, unsigned from)
 void shared_write(cJSON *status)
 {
 	sample_add(status);
-	if (cJSON_PrintPreallocated(
-		    status, shared->status[(shared->writes + 1) % 2], STATUS_SIZE, false))
+	char *text = json_format(status);
+
+	if (text && strlen(text) < STATUS_SIZE) {
+		strcpy(shared->status[(shared->writes + 1) % 2], text);
 		shared->writes++;
+	}
+	cJSON_free(text);
 	cJSON_Delete(status);
 }
 

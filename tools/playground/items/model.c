@@ -9,6 +9,7 @@
 #include <sys/random.h>
 #include <time.h>
 
+#include "base/json_exact.h"
 #include "memory.h"
 #include "core/base/utf8.h"
 #include "unicode.h"
@@ -98,7 +99,7 @@ static const char *check_nested(const cJSON *value, int depth)
 
 static const char *check_metadata(const cJSON *value)
 {
-	char *text = allocated(cJSON_PrintUnformatted(value));
+	char *text = allocated(json_format(value));
 	const size_t len = strlen(text);
 
 	free(text);

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/json_exact.h"
 #include "memory.h"
 
 #define FRAME_BYTES 288 /* for all JSON but the values of the fields */
@@ -22,7 +23,7 @@ struct version *version_new(const struct version *head, const cJSON *set, const 
 	for (int i = 0; i < VERSION_FIELDS; i++) {
 		const cJSON *value = cJSON_GetObjectItemCaseSensitive(set, fields[i].name);
 
-		values[i] = value ? allocated(cJSON_PrintUnformatted(value)) : NULL;
+		values[i] = value ? allocated(json_format(value)) : NULL;
 		size += values[i] ? strlen(values[i])
 			: old     ? old->starts[i + 1] - old->starts[i]
 				  : 0;

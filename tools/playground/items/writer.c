@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/duration.h"
+#include "base/json_exact.h"
 #include "base/system.h"
 #include "memory.h"
 #include "playground/web/thread.h"
@@ -22,7 +23,7 @@ void writer_submit(const cJSON *line, struct pending *pending)
 {
 	bool wakes;
 
-	pending->line = allocated(cJSON_PrintUnformatted(line));
+	pending->line = allocated(json_format(line));
 	pthread_mutex_lock(&mutex);
 	STAILQ_INSERT_TAIL(&inbox, pending, link);
 	wakes = ++arrived == wanted;

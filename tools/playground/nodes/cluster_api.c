@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/json_exact.h"
 #include "etcd.h"
 #include "base/output.h"
 #include "playground/web/events.h"
@@ -163,7 +164,7 @@ static void status_publish(void)
 {
 	static char *last;
 	cJSON *json = view_status(own_id);
-	char *text = cJSON_PrintUnformatted(json);
+	char *text = json_format(json);
 
 	if (text && (!last || strcmp(text, last) != 0))
 		events_publish(STREAM_CLUSTER, text);

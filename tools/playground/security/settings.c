@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/json_exact.h"
 #include "base/output.h"
 #include "playground/nodes/board.h"
 #include "playground/web/request.h"
@@ -140,7 +141,7 @@ cJSON *settings_json(const struct settings *settings)
 bool settings_save(const struct settings *settings)
 {
 	cJSON *json = settings_json(settings);
-	char *text = cJSON_PrintUnformatted(json);
+	char *text = json_format(json);
 	bool saved = text && private_write(SETTINGS_FILE, text);
 
 	free(text);

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/json_exact.h"
 #include "job.h"
 
 cJSON *action_status(struct http_request *request, const char *what)
@@ -22,7 +23,7 @@ cJSON *action_status(struct http_request *request, const char *what)
 		http_mount_error(request, what, errno);
 		return NULL;
 	}
-	if (getdelim(&text, &room, '\0', file) < 0 || !(status = cJSON_Parse(text)))
+	if (getdelim(&text, &room, '\0', file) < 0 || !(status = json_parse_exact(text)))
 		http_mount_error(request, what, ferror(file) ? errno : EBADMSG);
 	free(text);
 	fclose(file);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/json_exact.h"
 #include "request.h"
 
 void http_set_header(struct http_request *request, const char *name, const char *value)
@@ -49,7 +50,7 @@ void http_json_text(struct http_request *request, unsigned status, const char *t
 
 void http_json(struct http_request *request, unsigned status, cJSON *json)
 {
-	char *text = json ? cJSON_PrintUnformatted(json) : NULL;
+	char *text = json_format(json);
 
 	if (status == 204 || status == 304)
 		http_json_text(request, status, "");

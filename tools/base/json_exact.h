@@ -1,0 +1,19 @@
+/* Parses and prints JSON without changing its integers.
+ *
+ * cJSON keeps a number as a double, which rounds integers above 2^53. From 10^15 on it also prints an integer with 15
+ * digits and an exponent, if that is nearly the same number. So all of tools/ prints with json_format(), and
+ * tests/layers.sh checks that. */
+#ifndef TOOLS_JSON_EXACT_H
+#define TOOLS_JSON_EXACT_H
+
+#include <cjson/cJSON.h>
+
+/* Parses one JSON value, which the caller deletes. A large integer also keeps its digits for json_format(), even in a
+ * copy, so replace such a number instead of setting it. Returns NULL for any other text, or with errno ENOMEM. */
+cJSON *json_parse_exact(const char *text);
+
+/* Returns `value` as one line, with every integer in full. The caller frees it with cJSON_free(). Returns NULL if `value`
+ * is NULL, or if memory is short. */
+char *json_format(const cJSON *value);
+
+#endif
