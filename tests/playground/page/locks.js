@@ -53,6 +53,8 @@ async function files(page) {
 	await shootWidths(page, 'locks');
 	await paste(`${cd} && ( sleep 0.1; exit ) 9>locks/normal`);
 	await sees(page, '#audit li:not(:has([data-tone]))', /(auto-prune|release)\s*normal/);
+	await paste(`${cd} && : >files/dated && touch -d @1700000000.123456789 files/dated`);
+	await page.waitForSelector('#audit li[title*="1700000000123456789"]');
 	await page.getByRole('switch').check();
 }
 

@@ -32,11 +32,11 @@ function publish(topic, data) {
 	tabs.postMessage({ topic, data });
 }
 
-/** Opens a stream unless it is open. @param {string} name @param {(data: any) => void} receive @param {number} [after] */
+/** Opens a stream unless it is open. @param {string} name @param {(data: any, text: string) => void} receive @param {number} [after] */
 function follow(name, receive, after) {
 	if (streams.has(name)) return;
 	const stream = new EventSource(`${origin}/_playground/events/${name}${after ? `?last_event_id=${after}` : ''}`, { withCredentials: true });
-	stream.onmessage = (event) => receive(JSON.parse(event.data));
+	stream.onmessage = (event) => receive(JSON.parse(event.data), event.data);
 	if (name === 'replication') stream.onopen = () => onChange({ event: 'reconnect' }); // Changes of items are not resumed.
 	stream.onerror = () => {
 		stream.close();
@@ -72,10 +72,10 @@ function onChange(event) {
 	changes = [...changes.slice(1 - CHANGES_KEPT), { ...event, serial: ++serial, time: Date.now() }];
 }
 
-/** @param {any} event */
-function onReplication(event) {
+/** @param {any} event @param {string} text */
+function onReplication(event, text) {
 	if (event.event === 'stats') publish('stats', event);
-	else if (event.seq) chain.add(event);
+	else if (event.seq) chain.add({ ...event, text });
 	else if (event.event === 'item' || event.event === 'items') onChange(event);
 }
 

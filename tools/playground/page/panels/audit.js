@@ -20,11 +20,17 @@ function toneOf({ event, reason }) {
 	return event === 'auto-prune' && (reason === 'exited' || reason === 'unknown') ? undefined : TONES[event];
 }
 
+/** JavaScript rounds integers above 2^53, such as times in ns. So they pass as strings that begin with NUL. @param {string} text */
+function indented(text) {
+	const quoted = text.replace(/([{,]"\w+":)(\d{16,})/g, '$1"\\u0000$2"');
+	return JSON.stringify(JSON.parse(quoted), null, 1).replace(/"\\u0000(\d+)"/g, '$1');
+}
+
 /** @param {Line} line */
 function row(line) {
 	const id = nodeOf(line.host);
 	const subject = [line.name ?? line.names?.join('+') ?? line.to ?? line.path, line.reason, line.detail].filter(Boolean).join(' · ');
-	return make('li', { title: JSON.stringify(line, null, 1) },
+	return make('li', { title: indented(line.text) },
 		make('span', {}, `${line.seq}`),
 		tinted(id, id === undefined ? line.host ?? '' : `node ${id}`),
 		make('b', { 'data-tone': toneOf(line) }, line.event),
