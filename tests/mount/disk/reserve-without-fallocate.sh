@@ -10,6 +10,7 @@ need jq perl mkfs.ext2
 is_root || skip "mounting a disk needs root"
 
 ext2_mount() {
+	rm -f "$T/image" # the mount namespace of another test may still have the old one mounted
 	truncate -s 8M "$T/image"
 	mkfs.ext2 -qF -m 0 -b 4096 "$T/image" || fail "cannot make the disk"
 	mount -o loop "$T/image" "$S" 2>/dev/null || skip "no ext2 can be mounted here"
