@@ -75,31 +75,6 @@ static uint64_t token_last(const struct disk *disk)
 	return token;
 }
 
-/* Finds the last valid line, and quarantines the rest. Returns false, with errno set, if a file cannot be read. */
-static bool end_check(struct journal *journal)
-{
-	struct disk *disk = &journal->disk;
-
-	while (disk->count > 0) {
-		const struct segment last = *disk_last(disk);
-		size_t len = 0;
-		char *data = last.odd ? NULL : segment_load(disk->dir, &last, &len);
-
-		if (!data && !last.odd)
-			return false;
-		const size_t good = data ? lines_check(&journal->chain, data, len) : 0;
-
-		free(data);
-		if (good == 0)
-			chain_init(&journal->chain);
-		if ((good == 0 || good < last.size) && !damage_end(disk, last.start + good, false))
-			journal->write_err = EIO;
-		if (good > 0 || journal->write_err)
-			break;
-	}
-	return true;
-}
-
 /* A gap begins a new file, so that readers are told what they have missed. Returns 0 or an errno. */
 static int copy_write(struct disk *disk, const char *lines, size_t len, bool gap)
 {
@@ -114,6 +89,85 @@ static int copy_write(struct disk *disk, const char *lines, size_t len, bool gap
 		!no_space(err = disk_append(disk, lines, len)))
 		return err;
 	return disk_rotate(disk, lines, len, disk->fd < 0 || disk->state != DISK_WHOLE);
+}
+
+/* Finds the next valid lines of `data` from `*at` on, and moves `*at` to them. Returns their length, or 0 if there are none. */
+static size_t lines_find(struct chain *chain, const char *data, size_t len, size_t *at)
+{
+	for (const char *end; (end = memchr(data + *at, '\n', len - *at));
+		*at = (size_t)(end - data) + 1) {
+		struct chain found;
+		const size_t good = lines_check(&found, data + *at, len - *at);
+
+		if (good > 0) {
+			*chain = found;
+			return good;
+		}
+	}
+	return 0;
+}
+
+/* Quarantines the newest file, which has an unreadable block, and writes its other lines to new files. Those after the block
+ * matter most: the last line and the last token reveal a restore of etcd, and readers continue at their offsets. Returns
+ * false, with errno set, if the file cannot even be opened. */
+static bool last_salvage(struct journal *journal)
+{
+	struct disk *disk = &journal->disk;
+	const struct segment last = *disk_last(disk);
+	const int err = errno;
+	char *data = err == ENOMEM ? NULL : segment_salvage(disk->dir, &last);
+
+	if (!data)
+		return false;
+	message(LOG_WARNING,
+		"cannot read a part of the log in %s: %s; "
+		"locks still work, but this host's audit may miss events; check the disk",
+		disk->path, strerror(err));
+	const bool moved = damage_end(disk, last.start, false);
+
+	journal->write_err = moved ? 0 : EIO;
+	for (size_t at = 0, len; (len = lines_find(&journal->chain, data, last.size, &at));
+		at += len) {
+		disk_skip(disk, last.start + at);
+		if (moved && (journal->write_err = copy_write(disk, data + at, len, true)) != 0)
+			disk_skip(disk, last.start + at + len);
+	}
+	free(data);
+	return true;
+}
+
+/* Sets the chain to the last valid line of the newest file, if it has one, and quarantines the rest of that file. Returns false
+ * with errno set. */
+static bool last_check(struct journal *journal)
+{
+	struct disk *disk = &journal->disk;
+	const struct segment last = *disk_last(disk);
+	size_t len = 0;
+	char *data = last.odd ? NULL : segment_load(disk->dir, &last, &len);
+
+	if (!data && !last.odd)
+		return last_salvage(journal);
+	const size_t good = data ? lines_check(&journal->chain, data, len) : 0;
+
+	free(data);
+	if (good == 0)
+		chain_init(&journal->chain);
+	if ((good == 0 || good < last.size) && !damage_end(disk, last.start + good, false))
+		journal->write_err = EIO;
+	return true;
+}
+
+/* Finds the last valid line, and quarantines the rest. Returns false, with errno set, if a file cannot be opened. */
+static bool end_check(struct journal *journal)
+{
+	chain_init(&journal->chain);
+	while (journal->disk.count > 0) {
+		if (!last_check(journal))
+			return false;
+		if (journal->chain.head.seq > 0 || journal->write_err)
+			break;
+	}
+	return true;
 }
 
 /* Copies the job's next lines, up to a gap. Returns their length. It takes no more than the reserve's margin, since a

@@ -64,9 +64,9 @@ void journal_debt_add(struct journal *journal, const struct record *record);
  * never down. Opening it returns false after a message. */
 bool journal_open_copy(struct journal *journal, const char *state, int lock, uint64_t keep);
 
-/* Writes the lines that the previous server left in the backlog, finds the last valid line, and quarantines the rest. Sets `token`
- * to that of the last grant in the newest files, or to 0. From then on no call waits for the disk longer than `patience_ns`,
- * unless it says so. Returns false with errno set. */
+/* Writes the lines that the previous server left in the backlog, finds the last valid line, and quarantines the rest. An
+ * unreadable block costs only the lines in it. Sets `token` to that of the last grant in the newest files, or to 0. From
+ * then on no call waits for the disk longer than `patience_ns`, unless it says so. Returns false with errno set. */
 bool journal_start_copy(
 	struct journal *journal, struct backlog *backlog, uint64_t patience_ns, uint64_t *token);
 

@@ -13,6 +13,7 @@
 #include "core/base/err.h"
 #include "core/state/record.h"
 #include "fs/system/message.h"
+#include "member.h"
 #include "segment.h"
 #include "state_file.h"
 
@@ -56,7 +57,8 @@ bool format_check(int dir, const char *path)
 	bool read = segments_find(dir, &segments, &count);
 
 	for (size_t i = count; read && format == 0 && i-- > 0;)
-		read = segments[i].odd || format_read(dir, &segments[i], &format);
+		read = segments[i].odd || format_read(dir, &segments[i], &format) ||
+			member_exists(dir);
 	if (!read)
 		message(LOG_ERR, "cannot read the log in %s: %s; check the disk", path,
 			strerror(errno));

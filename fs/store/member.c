@@ -28,6 +28,15 @@ int member_read(int dir, struct member *member)
 	return fields < 5 ? EBADMSG : 0;
 }
 
+bool member_exists(int dir)
+{
+	const int err = errno;
+	const bool exists = member_read(dir, &(struct member){0}) == 0;
+
+	errno = err;
+	return exists;
+}
+
 int member_write(int dir, const struct member *member)
 {
 	char line[LINE_ROOM];

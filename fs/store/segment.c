@@ -8,10 +8,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "member.h"
 #include "state_file.h"
+
+#define BLOCK 4096 /* a read error hides at least one page of a file */
 
 void segment_name(uint64_t start, char name[SEGMENT_NAME])
 {
@@ -95,7 +99,7 @@ int segment_cut(int fd, const struct segment *segment, uint64_t size)
 }
 
 /* Finds the size of a segment without its padding. A file that ends where the `next` begins has none, and is not opened.
- * Returns false with errno set. */
+ * If the end of a cluster host's newest file cannot be read, that file counts as unpadded. Returns false with errno set. */
 static bool size_find(int dir, struct segment *segment, const struct segment *next)
 {
 	char name[SEGMENT_NAME];
@@ -109,13 +113,14 @@ static bool size_find(int dir, struct segment *segment, const struct segment *ne
 	if (segment->odd || (next && segment_end(segment) == next->start))
 		return true;
 	int fd = segment_open(dir, segment, O_RDONLY);
-	const bool ok = fd >= 0 && segment_size_read(fd, segment);
+	const bool ok =
+		fd >= 0 && (segment_size_read(fd, segment) || (!next && member_exists(dir)));
 
 	file_close(&fd);
 	return ok;
 }
 
-/* The newest file has the state, so it must be readable. An older one that is not counts as complete. */
+/* A single host's newest file has the state, so it must be readable. An older one that is not counts as complete. */
 static bool sizes_find(int dir, struct segment *segments, size_t count)
 {
 	for (size_t i = 0; i + 1 < count; i++)
@@ -186,6 +191,17 @@ char *segment_load(int dir, const struct segment *segment, size_t *len)
 	}
 	free(data); /* leaves errno as it is, by POSIX of 2024 and glibc */
 	return NULL;
+}
+
+char *segment_salvage(int dir, const struct segment *segment)
+{
+	int fd = segment_open(dir, segment, O_RDONLY);
+	char *data = fd >= 0 ? calloc(1, segment->size + 1) : NULL;
+
+	for (uint64_t at = 0; data && at < segment->size; at += BLOCK)
+		file_read(fd, data + at, MIN(BLOCK, segment->size - at), (off_t)at);
+	file_close(&fd);
+	return data;
 }
 
 bool segment_measure(int dir, struct segment *segment)

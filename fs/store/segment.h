@@ -24,7 +24,7 @@ struct segment {
 void segment_name(uint64_t start, char name[SEGMENT_NAME]);
 
 /* Finds the segments in a directory, in order; `segments` is allocated. Returns false, with errno set, if the
- * directory or the newest file cannot be read. */
+ * directory cannot be read, or the newest file cannot be opened. On a single host the end of that file must be readable too. */
 bool segments_find(int dir, struct segment **segments, size_t *count);
 
 /* Adds one to an allocated array. False when there is no memory. */
@@ -39,6 +39,10 @@ int segment_open(int dir, const struct segment *segment, int flags);
 /* All of it, allocated; `len` may be less than its size if the file was cut meanwhile. NULL with errno
  * set. */
 char *segment_load(int dir, const struct segment *segment, size_t *len);
+
+/* Returns segment::size bytes of its file, allocated, with zeros in place of each block that cannot be read. Returns NULL,
+ * with errno set, if the file cannot be opened or there is no memory. */
+char *segment_salvage(int dir, const struct segment *segment);
 
 /* Finds out where its first line ends. Returns false if the file cannot be read. */
 bool segment_measure(int dir, struct segment *segment);

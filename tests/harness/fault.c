@@ -1,8 +1,9 @@
 /* lokt-fault.so, for LD_PRELOAD: a disk and clocks that fail as the file $LOKT_FAULT says, which may be
- * written over at any time. It has seven numbers of twelve characters: what writing a file fails with,
+ * written over at any time. It has nine numbers of twelve characters: what writing a file fails with,
  * what syncing does, what reading does (an errno, or 0), by how many seconds the wall clock and
- * CLOCK_BOOTTIME are off, what listing a directory fails with, and 1 if freeing a deleted file of the log
- * hangs. Those at the end may be left out, and whoever has no such file is left alone.
+ * CLOCK_BOOTTIME are off, what listing a directory fails with, 1 if freeing a deleted file of the log
+ * hangs, the inode of a file with an unreadable block of 4 KiB, and that block's number in the file.
+ * Those at the end may be left out, and whoever has no such file is left alone.
  * CLOCK_MONOTONIC stands still while the file $LOKT_STILL exists. */
 #include <dirent.h>
 #include <dlfcn.h>
@@ -27,10 +28,13 @@ enum fault {
 	FAULT_BOOT,
 	FAULT_LIST,
 	FAULT_FREE,
+	FAULT_INODE,
+	FAULT_BLOCK,
 	FAULTS
 };
 
 #define WIDTH 12
+#define BLOCK 4096
 
 /* What the file says of this. It is opened each time: the daemon closes what it did not open. */
 static long fault(enum fault which)
@@ -102,8 +106,22 @@ int fdatasync(int fd)
 	return fails(fd, FAULT_SYNC) ? -1 : (int)syscall(SYS_fdatasync, fd);
 }
 
+/* As in Linux, a read ends before an unreadable block, and fails if it begins there. */
 ssize_t pread(int fd, void *data, size_t len, off_t offset)
 {
+	const ino_t inode = (ino_t)fault(FAULT_INODE);
+	struct stat st;
+
+	if (inode && fstat(fd, &st) == 0 && st.st_ino == inode) {
+		const off_t bad = (off_t)fault(FAULT_BLOCK) * BLOCK;
+
+		if (offset >= bad && offset < bad + BLOCK) {
+			errno = EIO;
+			return -1;
+		}
+		if (offset < bad && len > (size_t)(bad - offset))
+			len = (size_t)(bad - offset);
+	}
 	return fails(fd, FAULT_READ) ? -1 : syscall(SYS_pread64, fd, data, len, offset);
 }
 
