@@ -92,6 +92,8 @@ int __wrap_openat64(int dir, const char *name, int flags, ...)
 		return dir_vfd_open(strcmp(name, ".") != 0);
 	if (flags & O_DIRECTORY)
 		return vfile ? dir_vfd_open(true) : oops(ENOENT);
+	if (strlen(name) >= sizeof(vfile->name))
+		return oops(ENAMETOOLONG);
 	if (!vfile && !(flags & O_CREAT))
 		return oops(ENOENT);
 	if (vfile && (flags & O_EXCL))

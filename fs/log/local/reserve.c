@@ -2,6 +2,7 @@
 #include "reserve.h"
 
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -89,6 +90,18 @@ static int file_extend(const struct disk *disk, const char *name, uint64_t size)
 	return err;
 }
 
+/* Creates the empty file of rule 5 in reserve.h. Only XFS needs it, but that may lie below NFS or an overlay. A failure is no
+ * error. */
+static void long_name_make(const struct disk *disk)
+{
+	char name[NAME_MAX + 1];
+
+	snprintf(name, sizeof(name), "reserve.%0*d", NAME_MAX - (int)strlen("reserve."), 0);
+	int fd = file_open(disk->dir, name, O_RDONLY | O_CREAT);
+
+	file_close(&fd);
+}
+
 /* Makes both reserve files at least this long. A file that cannot be written is tried again when the margin is renewed. */
 static int files_extend(struct disk *disk, uint64_t each)
 {
@@ -100,6 +113,7 @@ static int files_extend(struct disk *disk, uint64_t each)
 		no_space(err = file_extend(disk, names[1], each)) ||
 		no_space(err = file_extend(disk, RESERVE_ASIDE, disk->reserve.margin)))
 		return err;
+	long_name_make(disk);
 	disk->reserve.each = each;
 	return 0;
 }

@@ -7,9 +7,11 @@
  *   3. If the margin cannot be renewed, the next file is written over a reserve file, or else over the oldest file of the
  *      log. It keeps its length, and lines replace its padding: see segment.h.
  *   4. If no such file holds the state, the journal is down, and only the ends of holds use the margin.
+ *   5. A reused file gets a longer name, so the directory needs room too. XFS keeps a small directory inside its inode, and
+ *      cannot move it to a block once the disk is full. An empty file with a very long name makes XFS do that in advance.
  *
  * A lack of inodes and a quota count as a full disk. A copy-on-write file system needs free blocks to overwrite a file, so
- * there the log depends on the blocks that it frees.
+ * there the log depends on the blocks that it frees. An XFS with parent pointers needs free blocks for every rename.
  *
  * NFS cannot allocate past the end of a file, so only a reused file has a margin there, and the batch that finds the disk
  * full fails. NFS before 4.2 cannot allocate at all, so the reserve files are written and synced when they grow. */

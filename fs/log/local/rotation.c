@@ -174,11 +174,12 @@ static int rotate_reused(struct disk *disk, struct segment *segment, const char 
 		return err;
 	if ((fd = reserve_reuse(disk, data, segment->size, &name, &segment->length)) < 0)
 		return errno;
-	if ((err = new_name(disk, name, segment, true)) != 0) {
+	err = new_name(disk, name, segment, true);
+	/* If the directory is full too, the oldest file makes room for the name. */
+	if (no_space(err) && disk->count > 2 && reserve_take_oldest(disk, NULL) == 0)
+		err = new_name(disk, name, segment, true);
+	if (err != 0) {
 		file_close(&fd);
-		if (no_space(err) &&
-			disk->count > 2) /* frees an entry of the directory for the next try */
-			reserve_take_oldest(disk, NULL);
 		return err;
 	}
 	last_replace(disk, segment, fd, true);
