@@ -20,10 +20,12 @@ struct host {
 	struct effects *fx;    /* of the batch; owned */
 	struct effects *spare; /* for the next batch; owned, or NULL */
 	struct clock_watch clocks;
+	/* A single host syncs its log in the background after a watched job has failed, and after a restart of the server. */
 	struct {
-		uint64_t synced;  /* engine_alarms() when the last such sync began */
+		uint64_t alarms;  /* engine_alarms() when the last such sync began */
+		bool restarted;   /* none has begun since the restart */
 		uint64_t next_ns; /* the next one does not begin earlier; CLOCK_MONOTONIC */
-	} alarms;      /* a single host syncs the failures of watched jobs in the background */
+	} sync;
 	bool stopping; /* new waits and new holds are refused */
 	/* Gives an answer. Before the records that answers wait for are appended, `promise` is told which, and the
 	 * `seq` of the first. */

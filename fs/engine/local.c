@@ -18,7 +18,7 @@
 #include "host.h"
 #include "takeover.h"
 
-#define ALARM_SYNC_NS 200000000 /* between two syncs for failed jobs */
+#define SYNC_PACE_NS 200000000 /* between two syncs in the background */
 
 static bool local_open(struct host *host, const struct host_setup *setup)
 {
@@ -67,19 +67,22 @@ static void log_retry(struct host *host)
 	findings_aside(&host->journal, host->fx);
 }
 
-static bool alarms_are_unsynced(const struct host *host)
+static bool sync_is_wanted(const struct host *host)
 {
-	return host->alarms.synced != engine_alarms(host->engine);
+	return host->sync.restarted || host->sync.alarms != engine_alarms(host->engine);
 }
 
-/* Keeps a power failure from hiding that a watched job has failed. */
-static void alarms_sync(struct host *host, uint64_t now_ns)
+/* Keeps a power failure from hiding that a watched job has failed. After a restart it also renews the note of how far the log
+ * is synced, since recovery ignores a note from before the last server's first line. */
+static void background_sync(struct host *host, uint64_t now_ns)
 {
-	if (!alarms_are_unsynced(host) || now_ns < host->alarms.next_ns)
+	if (!sync_is_wanted(host) || now_ns < host->sync.next_ns)
 		return;
-	host->alarms.next_ns = now_ns + ALARM_SYNC_NS;
-	if (journal_sync_behind(&host->journal))
-		host->alarms.synced = engine_alarms(host->engine);
+	host->sync.next_ns = now_ns + SYNC_PACE_NS;
+	if (!journal_sync_behind(&host->journal))
+		return;
+	host->sync.alarms = engine_alarms(host->engine);
+	host->sync.restarted = false;
 }
 
 /* A batch that overran the margin of a full disk fails alone: the log is tried again at once. */
@@ -143,14 +146,14 @@ static void local_tick(struct host *host, const struct now *now)
 		host_step(host, &event);
 	} while (engine_deadline(host->engine) <= now->mono_ns);
 	host_flush(host);
-	alarms_sync(host, now->mono_ns);
+	background_sync(host, now->mono_ns);
 }
 
 static uint64_t local_deadline(const struct host *host)
 {
 	const uint64_t next_ns = engine_deadline(host->engine);
 
-	return alarms_are_unsynced(host) ? MIN(next_ns, host->alarms.next_ns) : next_ns;
+	return sync_is_wanted(host) ? MIN(next_ns, host->sync.next_ns) : next_ns;
 }
 
 static struct standing local_standing(const struct host *host)
@@ -288,6 +291,7 @@ static void local_start(struct host *host, const struct settings *settings, int 
 	/* Who was to be answered after a sync may be told so by us; and a log that nobody knows is safe from here on. */
 	if (!again || journal->seen->syncing)
 		journal->seen->syncing = journal_sync(journal) != 0;
+	host->sync.restarted = again;
 }
 
 static void local_halt(struct host *host)
@@ -306,7 +310,7 @@ static void local_stop(struct host *host)
 	journal_record(&host->journal, host->fx, RECORD_STOP)->count =
 		engine_totals(host->engine).holders;
 	host_flush(host);
-	if (alarms_are_unsynced(host) && journal_writable(&host->journal))
+	if (sync_is_wanted(host) && journal_writable(&host->journal))
 		journal_sync(&host->journal);
 	files_sweep(host);
 	journal_note_end(&host->journal);

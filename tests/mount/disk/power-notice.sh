@@ -17,11 +17,22 @@ lose() {
 	truncate -s "$1" "$file"
 	truncate -s $((synced + 900)) "$file"
 }
-# scene NAME DAMAGE: a lease, a hold and a power failure. The lease's line ends $synced bytes into $file.
+# note_is_current: the note has reached the end of $file, and both are on the disk.
+note_is_current() {
+	local start=${file##*/log.}
+	[ $((10#$(note get))) = $((10#${start%.jsonl} + $(stat -c %s "$file"))) ] && sync "$file" "$S"
+}
+# scene NAME DAMAGE [RESTART]: a lease, the command RESTART, a hold and a power failure. The last synced line ends $synced
+# bytes into $file. That is the lease's line, or the first one of a new server.
 scene() {
 	: >"$M/leases/$1"
 	file=$(lib_stored | tail -n 1)
 	synced=$(grep -b -m 1 "\"name\":\"$1\"" "$file" | awk -F: '{ print $1 + length($0) - length($1) }')
+	if [ -n "${3-}" ]; then
+		"$3"
+		check "$1: the new server syncs the log" wait_until 10 note_is_current
+		synced=$(stat -c %s "$file")
+	fi
 	token=$(jq .token <>"$L/job")
 	power_off
 	disk_mount
@@ -43,6 +54,10 @@ warns() {
 	check "$1: the warning" grep -q 'is damaged' "$T/daemon.log"
 	check "$1: doctor" told 'check the disk'
 }
+upgrade() {
+	check "the upgrade" "$LOKTFS" --upgrade "$M"
+	lokt_started
+}
 
 lokt_launch lease_ttl=1h
 calm zeros 'lose $synced'
@@ -52,6 +67,9 @@ warns garbage 'lose $synced; echo junk >>"$file"'
 # The note must have reached the disk with the lease.
 warns confirmed 'lose $((synced - 1))'
 warns no-note 'lose $synced; note remove'
+calm upgraded 'lose $synced' upgrade
+calm crashed 'lose $synced' lokt_die
+warns upgraded-confirmed 'lose $((synced - 1))' upgrade
 # An older version leaves the note as it was before its start, whatever it syncs.
 : >"$M/leases/before"
 stale=$(note get)$'\n'
