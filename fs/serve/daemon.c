@@ -3,6 +3,7 @@
 
 #include "core/base/timer.h"
 #include "fs/engine/removed.h"
+#include "fs/supervisor/background.h"
 #include "fs/system/message.h"
 #include "fs/system/process.h"
 #include "fs/system/users.h"
@@ -83,6 +84,9 @@ bool daemon_init(struct daemon *daemon, const char *state, int lock, int carry)
 			strerror(errno));
 		return false;
 	}
+	/* Only the first server has a standard error for what it finds in the log. */
+	if (!daemon->options.foreground && daemon->carry.head->restarts > 0)
+		background_leave();
 	if (!log_open(daemon, state, lock))
 		return false;
 	daemon->log_began = journal_end(&daemon->host.journal);

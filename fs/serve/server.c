@@ -61,8 +61,6 @@ static bool begin(struct daemon *daemon)
 	struct carry_head *head = daemon->carry.head;
 	const bool again = head->init_len > 0;
 
-	if (!daemon->options.foreground && head->restarts > 0)
-		background_leave();
 	if (getppid() == head->supervisor && /* else it has died, and its number may be another's */
 		(daemon->supervisor_fd = process_fd(head->supervisor)) < 0 && errno != ESRCH) {
 		message(LOG_ERR, "cannot watch the supervisor: %s", strerror(errno));

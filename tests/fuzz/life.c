@@ -23,6 +23,7 @@
 static void options_set(struct options *options)
 {
 	*options = (struct options){.mountpoint = "/nowhere",
+		.foreground = true,
 		.defaults = {TIME_NONE, TIME_NONE},
 		.freeze_ttl_ms = 900000,
 		.lease_ttl_ms = 900000,

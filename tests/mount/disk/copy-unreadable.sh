@@ -35,6 +35,8 @@ carries_on() {
 	same "$1: the order of the lines" true "$(jq -s 'map(.seq) | . == unique' "$T/log")"
 	within "$1: lost lines" 0 20 "$(jq -s 'last.seq - length' "$T/log")"
 	refute "$1: etcd counts as restored" happened '.event == "recover"'
+	check "$1: the warning" wait_until 5 \
+		grep -qs "cannot read a part of the log in $S" "$T/daemon.log" "$LOKT_CRASHLOG/syslog"
 	"$LOKT" doctor >"$T/said"
 	check "$1: doctor" told 'check the disk'
 }
