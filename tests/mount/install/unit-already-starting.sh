@@ -51,7 +51,7 @@ connecting() {
 }
 
 stories() {
-	local dead=state=$point.other,cluster=dead,etcd=127.0.0.1:1
+	local signal dead=state=$point.other,cluster=dead,etcd=127.0.0.1:1
 	check "the first mount" inside sh -ec "$as lokt mount --boot $point -o state=$point.state; $as lokt lock --mount $point kept 9h"
 
 	waiting
@@ -64,12 +64,14 @@ stories() {
 	cancel INT INT
 	comes "two Ctrl-C"
 
-	waiting
-	command_begin "exec $as lokt mount $point -o $dead"
-	: >"$G/disk"
-	wait_until 20 connecting || fail "the new options are not tried"
-	cancel HUP
-	comes "a hangup"
+	for signal in HUP KILL; do
+		waiting
+		command_begin "exec $as lokt mount $point -o $dead"
+		: >"$G/disk"
+		wait_until 20 connecting || fail "the new options are not tried"
+		cancel $signal
+		comes "SIG$signal"
+	done
 
 	waiting
 	command_begin "exec $as lokt mount $point -o state=/proc/none"

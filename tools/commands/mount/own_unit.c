@@ -141,6 +141,9 @@ static int unit_try(struct own_unit *unit, const struct launch *launch, bool boo
 	char *earlier = json_slurp(unit->path);
 
 	unit->was_starting = own_systemd_is_starting(unit->name);
+	const pid_t rescuer =
+		unit->was_starting ? unit_rescuer_fork(true, unit->name, unit->path, earlier) : -1;
+
 	ctrl_c_defer();
 	const bool provided =
 		unit_provide(unit, !enabled || boot) && ctrl_c_patience() == PATIENCE_WHOLE;
@@ -150,6 +153,7 @@ static int unit_try(struct own_unit *unit, const struct launch *launch, bool boo
 		unit_file_restore(unit->path, earlier);
 	if (code != CODE_OK && provided && unit->was_starting)
 		unit_start_over(true, unit->name);
+	unit_rescuer_dismiss(rescuer);
 	ctrl_c_resume(code != CODE_OK);
 	free(earlier);
 	return code;

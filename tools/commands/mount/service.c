@@ -156,6 +156,9 @@ static bool options_try(const struct launch *launch, const struct unit_attempt *
 	drop_in_path(path, launch->point);
 	char *earlier = json_slurp(path);
 	const bool changes = earlier || *extras;
+	const pid_t rescuer = changes && attempt->was_starting
+		? unit_rescuer_fork(false, attempt->unit, path, earlier)
+		: -1;
 
 	ctrl_c_defer();
 	const bool loaded = !changes ||
@@ -171,6 +174,7 @@ static bool options_try(const struct launch *launch, const struct unit_attempt *
 		else
 			ctrl_c_systemctl(false, "daemon-reload", NULL, false);
 	}
+	unit_rescuer_dismiss(rescuer);
 	ctrl_c_resume(!done);
 	free(earlier);
 	return done;

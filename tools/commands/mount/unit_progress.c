@@ -2,10 +2,16 @@
 #include "unit_progress.h"
 
 #include <limits.h>
+#include <signal.h>
 #include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "base/system.h"
 #include "ctrl_c.h"
+#include "unit_file.h"
+
+#define LOOK_MS 20 /* between two checks that the parent still runs */
 
 bool unit_is_starting(bool user, const char *unit)
 {
@@ -31,4 +37,26 @@ void unit_start_over(bool user, const char *unit)
 		"systemctl $0 daemon-reload && exec systemctl $0 --no-block restart \"$1\"";
 
 	ctrl_c_call(ARGV("sh", "-c", steps, user ? "--user" : "--system", unit), true);
+}
+
+/* The rescuer leaves the process group, which timeout(1) kills as a whole. It inherits the lock of lokt mount, so the next such
+ * command waits for it. */
+pid_t unit_rescuer_fork(bool user, const char *unit, char *path, const char *earlier)
+{
+	const pid_t parent = getpid(), rescuer = fork();
+
+	if (rescuer != 0)
+		return rescuer;
+	setsid();
+	while (getppid() == parent)
+		sleep_ms(LOOK_MS);
+	unit_file_restore(path, earlier);
+	unit_start_over(user, unit);
+	_exit(0);
+}
+
+void unit_rescuer_dismiss(pid_t rescuer)
+{
+	if (rescuer > 0 && kill(rescuer, SIGKILL) == 0)
+		waitpid(rescuer, NULL, 0);
 }
