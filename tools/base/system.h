@@ -28,7 +28,8 @@ _Noreturn void program_run(const char *const argv[]);
 int program_call(const char *const argv[], char *out, size_t room, bool quiet);
 
 /* Stores what a program prints within `limit_ms`, as program_call() does with `quiet`, and then kills the program. It does not
- * reap it, because a process that is stuck on a disk would not end. */
+ * reap it, because a process that is stuck on a disk would not end. `out` must not be NULL, since the end of the output ends
+ * the wait. */
 void program_call_within(const char *const argv[], char *out, size_t room, int64_t limit_ms);
 
 /* Creates a folder and its missing parents, as `mkdir -p` does. Returns 0 or an errno. */

@@ -30,7 +30,7 @@ scene() {
 	synced=$(grep -b -m 1 "\"name\":\"$1\"" "$file" | awk -F: '{ print $1 + length($0) - length($1) }')
 	if [ -n "${3-}" ]; then
 		"$3"
-		check "$1: the new server syncs the log" wait_until 10 note_is_current
+		check "$1: the new server renews the note" wait_until 10 note_is_current
 		synced=$(stat -c %s "$file")
 	fi
 	token=$(jq .token <>"$L/job")
