@@ -88,16 +88,19 @@ guest_boot || skip "systemd-nspawn cannot boot Debian 13 here: $(tail -n 1 "$T/d
 opening=$(block "$readme" tools/install)
 as ada "cd /srv/lokt; export CFLAGS='-O0 -fno-lto'; $(head -n 1 <<<"$opening")"
 types ada "$(tail -n +2 <<<"$opening")"
-types ada "$(block "$readme" locks/deploy)"
+types ada "$(block "$readme" leases/deploy; block "$readme" locks/deploy)"
 heard ada '"owner":"ada"'
 
 # ---- her crontab. A look before --boot gets the warning ----
 as ada 'crontab /srv/crontab'
 types ada "$(block "$guide" 'crontab -l | lokt cron')"
 heard ada 'does not come back after a reboot.*: lokt mount --boot /mnt/lokt$'
-types ada "$(block "$readme" enable-linger)"
+boot=$(block "$readme" 'lokt mount --boot')
+types ada "$boot || :"
+step=$(grep -o 'sudo .*' "$T/ada.said") || fail "--boot names no further step: $(<"$T/ada.said")"
+types ada "$step"
 same "what --boot says" $'Lokt already serves you at /mnt/lokt\nIt comes back after a reboot.' "$(<"$T/ada.said")"
-types ada "$(block "$readme" 'lokt cron')"
+types ada "$(block "$guide" 'crontab crontab.new')"
 heard ada 'converted 2 lines, and left 0'
 refute "a warning of lokt cron after --boot" grep 'after a reboot' "$T/ada.said"
 as ada 'crontab -l'
@@ -154,7 +157,7 @@ types bob 'lokt jobs --trouble own; lokt doctor'
 refute "bob's doctor finds a fault" grep -E 'after a reboot|in your home' "$T/bob.said"
 
 # ---- the README's removal ----
-as ada "$(block "$readme" --undo); crontab -l | cmp - /srv/crontab"
-as ada "systemctl --user disable --now reindex.timer; cd /srv/lokt; $(block "$readme" 'install --remove')"
+as ada "$(block "$guide" --undo); crontab -l | cmp - /srv/crontab"
+as ada "systemctl --user disable --now reindex.timer; cd /srv/lokt; tools/install --remove"
 same "ada's mount" "" "$(inside findmnt -n /mnt/lokt)"
 same "ada's programs and units" "" "$(find "$G/home/ada/"{.local/bin,.config} -name '*lokt*' 2>/dev/null)"

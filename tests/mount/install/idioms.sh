@@ -31,8 +31,8 @@ options=$("$MANUAL" block lokt.5 'true >$my') || fail "lokt(5) has no lease with
 lease=$("$MANUAL" block lokt.5 'echo 10m >$my') || fail "lokt(5) has no script with a lease"
 idiom_add tools/docs/lokt.5.md "${lease/'echo 10m >$my'/$options}"
 
-# Only the guide and lokt(5) show a lease without a label, and in no recipe for a job.
-same "leases without a label" $'tools/docs/README.md\ntools/docs/lokt.5.md' \
+# Only the README, the guide and lokt(5) show a lease without a label, and in no recipe for a job.
+same "leases without a label" $'README.md\ntools/docs/README.md\ntools/docs/lokt.5.md' \
 	"$(grep -lP '[^>]> *[^ >]*leases/(?!\S*owner=)' "${pages[@]}" fs/files/views/readme.txt examples/*.sh | sort)"
 
 # An interactive zsh has no comments. Their words become arguments, and a ; or > in them takes effect.
@@ -291,7 +291,7 @@ done
 
 same "the idioms of each file" "$(
 	cat <<-'END'
-		4 README.md
+		5 README.md
 		1 examples/agents.sh
 		1 examples/cluster.sh
 		1 examples/cron.sh
@@ -305,7 +305,7 @@ same "the idioms of each file" "$(
 		20 tools/docs/lokt.5.md
 	END
 )" "$(printf '%s\n' "${origins[@]}" | sort | uniq -c | sed 's/^ *//')"
-same "those that take something, and those with files alone" "85 31" "${#takers[@]} $alone"
+same "those that take something, and those with files alone" "86 32" "${#takers[@]} $alone"
 
 # ---- refusals, and the end of the mount ----
 

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # suites: once extra long
 # Pastes each block of the README whole into an interactive bash and zsh, for an ordinary user with a blank in the home's path.
-# No command may fail, and each transcript's output must appear.
+# Each transcript's output must appear, and no command may fail unless its transcript shows a refusal.
 #
-# The reader's sudo and crontab have stand-ins, and etcd is there as the playground would install it. No other program is
-# supplied. debian.sh runs the first block, cluster-manual.sh the line for a cluster, and first-day.sh has a real systemd.
+# The reader's sudo has a stand-in, and etcd is there as the playground would install it. No other program is
+# supplied. debian.sh runs the quickstart and the tests, and first-day.sh has a real systemd.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
@@ -13,7 +13,6 @@ own_mounts
 others_mount
 . "$lib_tree/tests/harness/terminal.sh" || exit 1
 readme=$lib_tree/README.md name=$(id -un "$user") tree=$T/home/lokt
-plain='0 3 * * *  cd /srv && /srv/backup.sh'
 mkdir -p "$tree" /etc/systemd/system
 git -C "$lib_tree" ls-files -z | tar -C "$lib_tree" --null -T - -c | tar -C "$tree" -x || skip "this is no checkout"
 trap 'terminal_end; as_user "${home-}/.local/bin/lokt" demo playground stop --dir "$tree/.lokt/demo/playground" 2>/dev/null
@@ -28,9 +27,9 @@ machine_renew() {
 		[ ! -d $directory ] || mount -t tmpfs -o mode=755 none $directory || fail "cannot cover $directory"
 	done
 	install -D -m 4755 "$(type -P setpriv)" /run/setuid/setpriv
-	install -D -t /run/bin "$lib_tree/tests/harness/crontab" "$(type -P etcd)"
+	install -D -t /run/bin "$(type -P etcd)"
 	printf '#!/bin/sh\nexec /run/setuid/setpriv --reuid 0 --regid 0 --clear-groups -- "$@"\n' | install /dev/stdin /run/bin/sudo
-	mkdir "$home" && echo "$plain" >"$home/.crontab"
+	mkdir "$home"
 	chown -R "$user" "$T/home"
 }
 
@@ -59,13 +58,20 @@ works() {
 	refute "$shell: a command fails: $(<said)" grep -P 'FAILED (?!130)\d' said
 }
 
-# The README's example of a converted line is the user's own job, which the machine lacks.
-converted() {
-	local entry
-	entry=$(<"$home/.crontab")
-	same "the converted line" "$(sed -E "s,/home/ada(\S*),'$home\1',; s/backup-\w+/NAME/" <<<"$1")" "${entry/backup-??????/NAME}"
-	same "the old crontab" "600 $plain" "$(stat -c %a "$home/crontab.old") $(<"$home/crontab.old")"
-	enter "${entry#*  } 2>>~/log; lokt jobs; lokt why $(grep -oE 'backup-\w+' <<<"$entry")" $'backup-…failed\n…| …/srv/backup.sh'
+# transcript TEXT: pastes its commands. One of them fails for each refusal that it shows.
+transcript() {
+	local output refusals
+	output=$(grep -v '^\$ ' <<<"$1")
+	refusals=$(grep -cE '^(bash|lokt): ' <<<"$output")
+	# Each shell words its errors differently, and the process and its age vary.
+	enter "$(sed -n 's/^\$ //p' <<<"$1")" "$(sed -E 's/^bash: .*: .(.*)/…\1/; s/pid [0-9]+, [0-9.]+ s/pid …s/' <<<"$output")"
+	same "$shell: the commands that fail in: $(<said)" "$refusals" "$(grep -cP 'FAILED (?!130)\d' said)"
+}
+
+# cron_line TEXT: runs its command as cron would. The backup is the user's own script, which the machine lacks.
+cron_line() {
+	enter "env -i HOME=\"\$HOME\" PATH=/usr/bin:/bin sh -c '${1#*  }' 2>>~/log; lokt jobs; lokt why backup" \
+		$'backup …failed\n…| …/srv/backup.sh'
 }
 
 # follow FILE: pastes one block. The mosaic is smaller, so that it ends soon.
@@ -73,20 +79,11 @@ follow() {
 	local text
 	text=$(sed 's/lokt demo mosaic/& --grid 8x8 --workers 8/; s/2304 tiles/64 tiles/' "$1")
 	case ${1##*.}:$text in
-	*tools/quickstart* | *cluster=prod*) return ;;
-	crontab:*) converted "$text" ;;
-	console:*) works "$(sed -n 's/^\$ //p' <<<"$text")" "$(grep -v '^\$ ' <<<"$text")" ;;
-	*loginctl*) enter "$text" '…@reboot' ;;
+	*tools/quickstart*) return ;;
+	crontab:*) cron_line "$text" ;;
+	console:*) transcript "$text" ;;
+	*--boot*) enter "$text" '…@reboot' ;;
 	*playground*) works "$text" && works "(cd / && PATH=/none $(sed -n 's/.*Stop with: //p' said))" ;;
-	*crontab*)
-		check "lokt-jobs(7) has the same line" grep -xF "$text" "$lib_tree/tools/docs/lokt-jobs.7.md"
-		works "$text"
-		;;
-	*'install --remove'*)
-		check "the mosaic has used the mount" as_user grep -q '"name":"mosaic"' /mnt/lokt/audit.jsonl
-		works 'lokt mount' 'Lokt already serves you at /mnt/lokt'
-		works "$text"
-		;;
 	*tools/install*)
 		lokt_start
 		works "$text" "    sudo '$home/.local/bin/loktfs' --upgrade $M"
@@ -96,6 +93,12 @@ follow() {
 	*) works "$text" ;;
 	esac
 	pasted=$((pasted + 1))
+}
+
+# quoted COMMAND [OUTPUT]: a sentence of the README has this command, and it works.
+quoted() {
+	check "the README has $1" grep -qF "\`$1\`" "$readme"
+	works "$@"
 }
 
 tm new-session -d -s show -x 300 -y 50 cat || fail "no terminal"
@@ -109,11 +112,19 @@ for shell in 'bash --norc' 'zsh -f'; do
 	sees '^ready>'
 	works "trap 'echo FAILED \$?' ERR"
 	enter $'false\ntrue' 'FAILED 1'
+	# The opening example is for a reader who has installed and mounted Lokt.
+	installing=$(grep -l '^tools/install' blocks/*)
+	follow "$installing"
 	for block in blocks/*; do
-		follow "$block"
+		[ "$block" = "$installing" ] || follow "$block"
 	done
-	same "the pasted blocks" 10 $pasted
-	same "the restored crontab" "$plain" "$(<"$home/.crontab")"
+	same "the pasted blocks" 11 $pasted
+	check "the mosaic has used the mount" as_user grep -q '"name":"mosaic"' /mnt/lokt/audit.jsonl
+	works wait
+	quoted 'lokt unmount' '/mnt/lokt is unmounted'
+	quoted 'sudo rmdir /mnt/lokt'
+	quoted 'lokt mount' 'Lokt now serves you at …/.local/mnt/lokt'
+	quoted 'tools/install --remove'
 	check "the logs stay" test -d "$home/.local/state/lokt"
 	same "mounts that are left" 0 "$(grep -c ' fuse.loktfs ' /proc/self/mounts)"
 	same "files that are left" "" "$(find "$home/.local" ! -type d ! -path '*/state/*')"
