@@ -12,8 +12,11 @@ crashlog_begin() {
 	if [ -f "$built" ]; then
 		cp "$built" "$library"
 	else
-		cc -D_GNU_SOURCE -shared -fPIC -o "$library" "$(dirname "${BASH_SOURCE[0]}")/crashlog.c"
+		cc -D_GNU_SOURCE -shared -fPIC -o "$library" "$(dirname "${BASH_SOURCE[0]}")"/{crashlog,hidden_accounts}.c
 	fi && chmod 755 "$library" || return
+	# For hidden_accounts.c. Other users read these files.
+	stat -Lc "%d %i $EUID" /etc/passwd >"$1/passwd" && stat -Lc "%d %i ${GROUPS[*]}" /etc/group >"$1/group" &&
+		chmod 644 "$1"/{passwd,group} || return
 	export LOKT_CRASHLOG=$1 LD_PRELOAD=$library
 	# UBSan must not halt a server. Its replacement would get the same request, and halt too.
 	export UBSAN_OPTIONS=${UBSAN_OPTIONS-}:halt_on_error=0:print_stacktrace=1

@@ -352,14 +352,14 @@ now_ms() {
 
 # with_library NAME…: from here on loktfs runs with lokt-NAME.so, which does as the file $T/NAME says: see NAME.c.
 with_library() {
-	local name plans='' libraries=$LD_PRELOAD
+	local name plans='' libraries=''
 	for name; do
 		[ -f "$LOKT_BUILD/lokt-$name.so" ] || fail "no lokt-$name.so"
 		plans+="LOKT_${name^^}='$T/$name' "
-		libraries+=:$LOKT_BUILD/lokt-$name.so
+		libraries+=$LOKT_BUILD/lokt-$name.so:
 	done
 	printf '#!/bin/sh\nexport %s\nexec "%s" "$@"\n' \
-		"${plans}LD_PRELOAD='$libraries'" "$LOKTFS" >"$T/loktfs"
+		"${plans}LD_PRELOAD='$libraries$LD_PRELOAD'" "$LOKTFS" >"$T/loktfs"
 	chmod +x "$T/loktfs"
 	LOKTFS=$T/loktfs
 }

@@ -4,8 +4,9 @@ helpers = [executable('lokt-try', 'attempt.c', 'member.c', 'ready.c', 'try.c', d
 foreach name : ['crowd', 'headless', 'odd', 'probe', 'twin']
   helpers += executable('lokt-' + name, name + '.c', dependencies: dependency('threads'), override_options: unchecked)
 endforeach
-foreach name : ['blind', 'childless', 'crashlog', 'dying', 'fault', 'libfuse', 'older', 'pages', 'parses', 'people', 'remote', 'stuck']
+foreach name : ['blind', 'childless', 'dying', 'fault', 'libfuse', 'older', 'pages', 'parses', 'people', 'remote', 'stuck']
   helpers += shared_library('lokt-' + name, name + '.c', name_prefix: '', override_options: unchecked)
 endforeach
+helpers += shared_library('lokt-crashlog', 'crashlog.c', 'hidden_accounts.c', name_prefix: '', override_options: unchecked)
 programs += helpers
 on_mount = {'timeout': limit, 'env': in_build, 'depends': [loktfs_exe, lokt_exe, get_variable('playground_exe', []), helpers]}

@@ -7,8 +7,8 @@ own_mounts
 others_ready
 
 cp "$LOKT" bin && LOKT=$T/bin/lokt
-{ cat /etc/passwd && echo "web:x:61200:61200::$T/web:/bin/sh"; } >passwd
-{ cat /etc/group && echo logs:x:61201:web; } >group
+{ echo "web:x:61200:61200::$T/web:/bin/sh" && cat /etc/passwd; } >passwd
+{ echo logs:x:61201:web && cat /etc/group; } >group
 for file in passwd group; do check "the test's $file" mount --bind $file /etc/$file; done
 install -d -o web web
 install -d -g logs -m 770 logs

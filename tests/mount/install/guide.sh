@@ -60,7 +60,7 @@ fi
 
 own_mounts
 others_mount
-{ cat /etc/group && echo web:x:61100:; } >group
+{ echo web:x:61100: && cat /etc/group; } >group
 check "the group web" mount --bind group /etc/group
 trap 'umount -l /mnt/lokt 2>/dev/null' EXIT
 unset LOKT_MOUNT
