@@ -29,7 +29,8 @@ clean_up() {
 	trap '' INT TERM HUP PIPE
 	set +e
 	for host in a b c; do
-		fusermount3 -uz "$dir/$host"
+		# A copy that is not setuid, such as Homebrew's, may come first on the PATH.
+		fusermount3 -uz "$dir/$host" || /usr/bin/fusermount3 -uz "$dir/$host"
 	done
 	for pid in $(jobs -p); do
 		kill -KILL -- "-$pid" "$pid"

@@ -152,8 +152,9 @@ static void remains_say(int dir, const char *mountpoint, int pid)
 	if (socket_device(dir, device)) {
 		if (mountpoint_seen(getpid(), device, at)) {
 			message(LOG_ERR,
-				"cannot mount at %s: its daemon still serves that mount at %s; end it with fusermount3 -u %s",
-				mountpoint, at, word_quote((char[WORD_QUOTED]){0}, at));
+				"cannot mount at %s: its daemon still serves that mount at %s; end it with %s -u %s",
+				mountpoint, at, mountpoint_helper().command,
+				word_quote((char[WORD_QUOTED]){0}, at));
 			return;
 		}
 		fuser_find(&(struct fuser){.device = device}, &found);

@@ -18,7 +18,8 @@
 #include "fs/system/message.h"
 
 #define FLAGS "-osubtype=loktfs,fsname=lokt,nosuid,nodev"
-#define HELPER "fusermount3"
+#define HELPER FUSERMOUNT
+#define ADVICE_PACKAGE "mount as root, or install " HELPER " (package fuse3)"
 #define SAID_TEXT 1024
 
 static bool is_immutable(const char *path)
@@ -27,6 +28,16 @@ static bool is_immutable(const char *path)
 
 	return statx(AT_FDCWD, path, AT_STATX_DONT_SYNC, 0, &st) == 0 &&
 		(st.stx_attributes & STATX_ATTR_IMMUTABLE);
+}
+
+/* Returns what to do if fusermount3 may not mount. A copy that a user has installed must not be made setuid. */
+static const char *helper_advise(void)
+{
+	const struct fusermount helper = mountpoint_helper();
+
+	if (helper.power == FUSERMOUNT_RUNS && !helper.packaged)
+		return ADVICE_PACKAGE;
+	return "check that the system's " HELPER " is setuid root; " ADVICE_CONTAINER;
 }
 
 /* Returns what to do after a mount has failed for that reason. mount(2) gives EACCES where AppArmor denies it. */
@@ -49,9 +60,9 @@ static const char *failure_advise(const char *mountpoint, const char *reason)
 		return "on NFS with root_squash, chmod o+x that folder and its parent; "
 		       "if AppArmor confines " HELPER ", " ADVICE_PROFILE;
 	if (strstr(reason, HELPER ": mount failed") && geteuid() != 0)
-		return "check that " HELPER " is setuid root; " ADVICE_CONTAINER;
+		return helper_advise();
 	if (strstr(reason, HELPER) && strstr(reason, HELPER ": ") != reason && geteuid() != 0)
-		return "mount as root, or install " HELPER " (package fuse3)";
+		return ADVICE_PACKAGE;
 	if (strstr(reason, "mount failed") || geteuid() == 0)
 		return "check that no AppArmor, SELinux or seccomp profile forbids "
 		       "mount(2); " ADVICE_CONTAINER;

@@ -20,6 +20,20 @@
 
 #define FIRST_NAMESPACE 0xEFFFFFFC /* PROC_PID_INIT_INO: the number of the first pid namespace */
 
+static enum fusermount_power fusermount_examine(const char *path)
+{
+	struct stat st;
+
+	if (access(path, X_OK) != 0 || stat(path, &st) != 0)
+		return FUSERMOUNT_ABSENT;
+	return st.st_uid == 0 && (st.st_mode & S_ISUID) ? FUSERMOUNT_SETUID_ROOT : FUSERMOUNT_RUNS;
+}
+
+struct fusermount mountpoint_helper(void)
+{
+	return fusermount_choose(getenv("PATH"), fusermount_examine);
+}
+
 bool mountpoint_unmount(const char *path)
 {
 	int status;
@@ -27,10 +41,11 @@ bool mountpoint_unmount(const char *path)
 	if (umount2(path, MNT_DETACH | UMOUNT_NOFOLLOW) == 0)
 		return true;
 	/* Not root: fusermount3 has the right. */
+	const struct fusermount helper = mountpoint_helper();
 	pid_t child = fork();
 
 	if (child == 0) {
-		execlp("fusermount3", "fusermount3", "-uqz", "--", path, (char *)NULL);
+		execlp(helper.command, FUSERMOUNT, "-uqz", "--", path, (char *)NULL);
 		_exit(127);
 	}
 	if (child > 0 && waitpid(child, &status, 0) == child && status == 0)
@@ -120,13 +135,12 @@ static void mounted_say(const char *path, int err)
 	if (err == EIO)
 		message(LOG_ERR,
 			"cannot mount at %s: the server of the Lokt mount there keeps crashing; "
-			"restart it with loktfs --upgrade %s, or unmount with fusermount3 -uz %s",
-			path, word, word);
+			"restart it with loktfs --upgrade %s, or unmount with %s -uz %s",
+			path, word, mountpoint_helper().command, word);
 	else
 		message(LOG_ERR,
-			"cannot mount at %s: a Lokt mount is already there; end it with "
-			"fusermount3 -u %s",
-			path, word);
+			"cannot mount at %s: a Lokt mount is already there; end it with %s -u %s",
+			path, mountpoint_helper().command, word);
 }
 
 bool mountpoint_prepare(const char *path)
@@ -138,7 +152,8 @@ bool mountpoint_prepare(const char *path)
 	if (err == ENOTCONN || err == ECONNABORTED) {
 		message(LOG_WARNING, "unmounting %s, whose daemon has ended", path);
 		if (!mountpoint_unmount(path)) {
-			message(LOG_ERR, "cannot unmount %s; try fusermount3 -uz %s", path,
+			message(LOG_ERR, "cannot unmount %s; try %s -uz %s", path,
+				mountpoint_helper().command,
 				word_quote((char[WORD_QUOTED]){0}, path));
 			return false;
 		}

@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "core/base/fusermount.h"
 #include "core/base/linux.h"
 
 /* Sees to it that one can mount at `path`: a mount whose daemon died is taken away. False after a message: one
@@ -19,6 +20,9 @@ bool mountpoint_find(const char *path, struct mount_line *mounted);
 
 /* Warns on a terminal if this user's commands cannot choose between the new mount at `path` and another one. */
 void mountpoint_warn_of_second(const char *path);
+
+/* Returns the fusermount3 to run, and to name in advice. */
+struct fusermount mountpoint_helper(void);
 
 /* Takes the mount at `path` away, however it is used. False: it could not. */
 bool mountpoint_unmount(const char *path);

@@ -49,7 +49,9 @@ void program_run(const char *const argv[])
 {
 	char path[PATH_MAX];
 
-	if (program_find(path, argv[0]))
+	if (*argv[0] == '/')
+		execv(argv[0], (char *const *)argv);
+	else if (program_find(path, argv[0]))
 		execv(path, (char *const *)argv);
 	say("cannot run %s: %s; check its installation", argv[0], strerror(errno));
 	_exit(127);
@@ -239,6 +241,20 @@ bool point_mounted(const char *path)
 	return st.stx_attributes & STATX_ATTR_MOUNT_ROOT;
 }
 
+static enum fusermount_power fusermount_examine(const char *path)
+{
+	struct stat st;
+
+	if (access(path, X_OK) != 0 || stat(path, &st) != 0)
+		return FUSERMOUNT_ABSENT;
+	return st.st_uid == 0 && (st.st_mode & S_ISUID) ? FUSERMOUNT_SETUID_ROOT : FUSERMOUNT_RUNS;
+}
+
+struct fusermount fusermount_find(void)
+{
+	return fusermount_choose(getenv("PATH"), fusermount_examine);
+}
+
 void mount_detach(const char *path)
 {
 	pid_t child;
@@ -246,9 +262,11 @@ void mount_detach(const char *path)
 
 	if (umount2(path, MNT_DETACH | UMOUNT_NOFOLLOW) == 0)
 		return;
+	const struct fusermount helper = fusermount_find();
+
 	child = fork();
 	if (child == 0)
-		program_run((const char *[]){"fusermount3", "-uzq", "--", path, NULL});
+		program_run(ARGV(*helper.path ? helper.path : FUSERMOUNT, "-uzq", "--", path));
 	if (child > 0)
 		waitpid(child, &status, 0);
 	if (status != 0 && geteuid() != 0 && access(MTAB, F_OK) != 0)

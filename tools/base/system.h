@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "core/base/fusermount.h"
 #include "duration.h"
 
 /* Sleeps for `ms` milliseconds. A signal handler ends the sleep early. */
@@ -19,7 +20,8 @@ bool program_find(char out[PATH_MAX], const char *name);
 /* Builds a NULL-terminated `argv` from strings, for program_run() and program_call(). */
 #define ARGV(...) ((const char *[]){__VA_ARGS__, NULL})
 
-/* Replaces this process with the program argv[0]. If that fails, prints an error and exits with 127. */
+/* Replaces this process with the program argv[0], which is a name for program_find() or an absolute path. If that fails,
+ * prints an error and exits with 127. */
 _Noreturn void program_run(const char *const argv[]);
 
 /* Runs a program and waits for it. Unless `out` is NULL, the program's output is stored there, without the last newline.
@@ -65,6 +67,9 @@ bool port_listens(int port);
 
 /* Returns true if `path` is a mount point. It does not block, even if the mount's daemon hangs. */
 bool point_mounted(const char *path);
+
+/* Returns the fusermount3 to run, and to name in advice. */
+struct fusermount fusermount_find(void);
 
 /* Both unmount `path` lazily, as `umount -l` does. point_detach() first checks that `path` is a mount point, which needs
  * Linux 5.8. */

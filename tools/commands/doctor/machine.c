@@ -10,11 +10,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
-#include <sys/stat.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
 #include "base/json.h"
+#include "base/system.h"
 #include "client/mounts.h"
 #include "core/base/mount_advice.h"
 
@@ -66,29 +66,12 @@ static void privilege_check(struct doctor *doctor)
 			"AppArmor has a profile that limits the mount points of fusermount3");
 }
 
-/* Finds a program on PATH. False if it is not there. */
-static bool program_find(const char *name, char path[PATH_MAX])
-{
-	const char *from = getenv("PATH");
-	char list[4096], *rest = list, *dir;
-
-	snprintf(list, sizeof(list), "%s", from ? from : "/usr/bin:/bin");
-	while ((dir = strsep(&rest, ":"))) {
-		int len = snprintf(path, PATH_MAX, "%s/%s", dir, name);
-
-		if (*dir && len < PATH_MAX && access(path, X_OK) == 0)
-			return true;
-	}
-	return false;
-}
-
 /* Who is not root mounts through it. */
 static void helper_check(struct doctor *doctor)
 {
 	bool root = geteuid() == 0;
-	char path[PATH_MAX];
-	struct stat st;
-	const bool found = program_find("fusermount3", path);
+	const struct fusermount helper = fusermount_find();
+	const bool found = helper.power != FUSERMOUNT_ABSENT;
 
 	if (!found && root && mounts_in_container())
 		doctor_add(doctor, LEVEL_NOTE, "fusermount3", "",
@@ -97,14 +80,15 @@ static void helper_check(struct doctor *doctor)
 		doctor_add(doctor, root ? LEVEL_WARN : unless_mounted(doctor), "fusermount3",
 			"install the package fuse3", "fusermount3 is not on PATH%s",
 			root ? "; only root can mount" : "");
-	else if (!root && (stat(path, &st) < 0 || st.st_uid != 0 || !(st.st_mode & S_ISUID)))
+	else if (!root && helper.power != FUSERMOUNT_SETUID_ROOT)
 		doctor_add(doctor, unless_mounted(doctor), "fusermount3",
-			"as root, run chown root and chmod u+s on it", "%.200s is not setuid root",
-			path);
+			helper.packaged ? "as root, run chown root and chmod u+s on it"
+					: "install the package fuse3",
+			"%.200s is not setuid root", helper.path);
 	else if (!root && access(MTAB, F_OK) != 0)
 		doctor_add(doctor, LEVEL_WARN, "fusermount3", ADVICE_MTAB, MTAB_MISSING);
 	else
-		doctor_add(doctor, LEVEL_OK, "fusermount3", "", "%.200s", path);
+		doctor_add(doctor, LEVEL_OK, "fusermount3", "", "%.200s", helper.path);
 }
 
 /* Whether who is not root may mount for others too. */

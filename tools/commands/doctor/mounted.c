@@ -8,6 +8,7 @@
 
 #include "base/duration.h"
 #include "base/json.h"
+#include "base/system.h"
 #include "client/boot.h"
 #include "client/mounts.h"
 #include "base/output.h"
@@ -106,10 +107,12 @@ static void answer_refused(struct doctor *doctor, int err)
 	char todo[FINDING_TEXT], word[WORD_QUOTED];
 
 	if (err == ETIMEDOUT) {
-		doctor_add(doctor, LEVEL_FAIL, "answer",
+		snprintf(todo, sizeof(todo),
 			"see the lines on its server and supervisor; as a last resort unmount it "
-			"with fusermount3 -uz",
-			"%.200s did not answer within %d s", root, TIMED_CALL_MS / 1000);
+			"with %.200s -uz",
+			fusermount_find().command);
+		doctor_add(doctor, LEVEL_FAIL, "answer", todo, "%.200s did not answer within %d s",
+			root, TIMED_CALL_MS / 1000);
 	} else if (err == ENOTCONN || err == ECONNABORTED) {
 		if (mounts_miss_next(root))
 			doctor_add(doctor, LEVEL_NOTE, "volume", MOUNTS_PROPAGATE,
@@ -122,7 +125,8 @@ static void answer_refused(struct doctor *doctor, int err)
 		strcpy(todo, "see the system log");
 		text_append_whole(todo, sizeof(todo), "; restart it with %s --upgrade %s",
 			remount_program(root), word);
-		text_append_whole(todo, sizeof(todo), ", or unmount with fusermount3 -uz %s", word);
+		text_append_whole(todo, sizeof(todo), ", or unmount with %s -uz %s",
+			fusermount_find().command, word);
 		doctor_add(doctor, LEVEL_FAIL, "answer", todo,
 			"%.200s fails: its server keeps crashing", root);
 	} else if (err == EACCES || err == EPERM) {
