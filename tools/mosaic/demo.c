@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/args.h"
+#include "base/demo_dir.h"
 #include "base/duration.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/paint/picture.h"
@@ -38,17 +39,6 @@ static bool grid_parse(struct mosaic *out, const char *text)
 	return strspn(text, "0123456789x") == strlen(text) &&
 		sscanf(text, "%4" SCNu64 "x%4" SCNu64 "%c", &out->gx, &out->gy, &rest) == 2 &&
 		out->gx - 1 < GRID_MAX && out->gy - 1 < GRID_MAX;
-}
-
-static void dir_choose(struct mosaic *out, const char *flag)
-{
-	const char *root = getenv("LOKT_ROOT");
-
-	if (flag)
-		snprintf(out->dir, sizeof(out->dir), "%s", flag);
-	else
-		snprintf(out->dir, sizeof(out->dir), "%s/demo/mosaic",
-			root && *root ? root : ".lokt");
 }
 
 /* What the flags say; the defaults are the seed document's. */
@@ -130,7 +120,7 @@ static const struct flag flags[] = {
 	{FLAG("verify", FLAG_TEXT, &wish.verify, "DIR", "only check the mosaic in DIR")},
 };
 
-/* What is painted, and where. CODE_OK, or the code to exit with having said why. */
+/* What is painted. CODE_OK, or the code to exit with having said why. */
 static int wish_picture(const struct args *args)
 {
 	if (!grid_parse(&mosaic, wish.grid))
@@ -150,7 +140,6 @@ static int wish_picture(const struct args *args)
 	mosaic.noise = strcmp(wish.picture, "noise") == 0;
 	if (!mosaic.noise && strcmp(wish.picture, "padlock") != 0)
 		return args_refuse(args, "--picture is padlock or noise, not '%s'", wish.picture);
-	dir_choose(&mosaic, wish.dir);
 	return CODE_OK;
 }
 
@@ -219,6 +208,17 @@ static int wish_apply(const struct args *args)
 	return code;
 }
 
+/* Returns false, after a message, if the directory cannot hold the mosaic. */
+static bool dir_choose(void)
+{
+	const struct demo_needs needs = {.name = "mosaic",
+		.largest = (off_t)(mosaic_total(&mosaic) * mosaic.tile * mosaic.tile * 3),
+		.mounts = wish.stage.private && mosaic_locked(&mosaic)};
+
+	demo_dir_choose(mosaic.dir, wish.dir, &needs);
+	return demo_dir_accept(mosaic.dir, &needs);
+}
+
 static const char about[] =
 	"Many processes paint one picture, tile by tile, each under the lock\n"
 	"and using only the mount. A final check verifies that every tile appears\n"
@@ -246,6 +246,8 @@ static int mosaic_main(int argc, char **argv)
 	code = wish_apply(&args);
 	if (code == CODE_OK && wish.stage.mounts[HOSTS_MAX])
 		code = args_refuse(&args, "--mount can be given at most %d times", HOSTS_MAX);
+	if (code == CODE_OK && !dir_choose())
+		code = CODE_ERROR;
 	return code == CODE_OK ? play(&mosaic, &plan, &wish.stage) : code;
 }
 

@@ -112,13 +112,12 @@ static int directories_make(const char *dir)
 	return mkdir(path, 0755) < 0 && errno != EEXIST ? -1 : 0;
 }
 
-/* Makes the directory, if it is not there. Returns 0, or -1 with errno: EPERM, it is another user's, who
- * could do with the files what he likes. */
-static int dir_make(const char *dir)
+/* Returns 0, or -1 with errno. EPERM means that the directory is another user's, who could replace the files. */
+static int dir_check(const char *dir)
 {
 	struct stat st;
 
-	if (directories_make(dir) < 0 || stat(dir, &st) < 0)
+	if (stat(dir, &st) < 0)
 		return -1;
 	if (st.st_uid == geteuid() || st.st_uid == 0)
 		return 0;
@@ -199,7 +198,11 @@ static bool lock_take(int fd)
 
 int mosaic_create(const struct mosaic *mosaic)
 {
-	int fd = dir_make(mosaic->dir) < 0
+	if (directories_make(mosaic->dir) < 0) {
+		say("cannot create %s: %s; choose another --dir", mosaic->dir, strerror(errno));
+		return -1;
+	}
+	int fd = dir_check(mosaic->dir) < 0
 		? -1
 		: mosaic_open(mosaic->dir, MOSAIC_STATE, O_RDWR | O_CREAT);
 

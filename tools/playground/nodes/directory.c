@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/demo_dir.h"
 #include "base/output.h"
 #include "base/str.h"
 #include "core/base/word.h"
@@ -57,17 +58,20 @@ static const char *directory_check(const char *path, bool *marked)
 int directory_open(const char *wanted, bool create)
 {
 	static char absolute[PATH_MAX];
-	const char *root = getenv("LOKT_ROOT"), *why = NULL;
-	char path[PATH_MAX + 1];
+	const struct demo_needs needs = {.name = "playground", .mounts = true};
+	const char *why = NULL;
+	char path[PATH_MAX];
 	bool marked = false;
 
-	if (wanted)
-		snprintf(path, sizeof(path), "%s", wanted);
-	else
-		snprintf(path, sizeof(path), "%s/demo/playground", root && *root ? root : ".lokt");
+	demo_dir_choose(path, wanted, &needs);
+	if (create && !demo_dir_accept(path, &needs))
+		return CODE_ERROR;
 	if ((!create || directories_make(path)) && realpath(path, absolute))
 		why = directory_check(absolute, &marked);
 	else if (create || errno != ENOENT)
+		why = strerror(errno);
+	/* The supervisor would keep the current directory busy, and that may be in a mount. */
+	if (!why && create && chdir(absolute) != 0)
 		why = strerror(errno);
 	if (why) {
 		say("cannot use %s: %s; choose another --dir", path, why);
