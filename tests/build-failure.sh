@@ -7,7 +7,8 @@ T=$(mktemp -d) && cd "$T" || exit 1
 trap 'rm -rf "$T"' EXIT
 mkdir -p bin tools && cp "$tools"/{quickstart,install,test,build.sh} tools
 install /dev/null tools/deps
-PATH=$T/bin:$PATH
+PATH=$T/bin:$PATH:$tools/../.cache/bin
+unset CONDA_PREFIX
 
 fail() {
 	printf 'FAIL: %s; it said:\n%s\n' "$1" "$(<said)"
@@ -70,6 +71,36 @@ tools/quickstart >said 2>&1 && grep -q 'bin/lokt mount$' said || fail "wrong adv
 ln -sf /bin/true bin/sudo
 tools/quickstart >said 2>&1 && grep -q 'sudo install -d' said || fail "wrong advice with sudo"
 rm bin/{id,sudo}
+
+# A conda environment breaks the build. Each command says how to leave it, and then works in the same folder.
+mkdir -p conda examples tests/harness && cp "$tools/../examples/playground.sh" examples && cp "$tools/../tests/harness/pick.py" tests/harness
+mkdir tools/playground && echo "executable('lokt-playground', '../../broken.c')" >tools/playground/meson.build
+cat >meson.build <<'END'
+project('small', 'c')
+lokt = executable('lokt', 'broken.c', install: true)
+alias_target('installed', executable('loktfs', 'broken.c'), lokt)
+test('runs', lokt)
+subdir('tools/playground')
+END
+conda=(env "CONDA_PREFIX=$T/conda" "CFLAGS=-DLOKT_TEST_CONDA")
+printf '#ifdef LOKT_TEST_CONDA\n#error the environment\n#endif\n' >>broken.c
+ln -s /bin/false bin/lokt # hides an installed playground
+commands=(tools/quickstart "env -u LOKT_BUILD examples/playground.sh")
+! type -P jq >/dev/null || commands+=('tools/test runs')
+for command in "${commands[@]}"; do
+	rm -rf build build-quick
+	# shellcheck disable=SC2086 # the command has words
+	! "${conda[@]}" $command >said 2>&1 && grep -qx ' *conda deactivate' said || fail "$command does not name conda"
+	$command >said 2>&1 || fail "$command still fails after conda deactivate"
+done
+! "${conda[@]}" tools/install --prefix "$T/prefix" >said 2>&1 && grep -q 'conda deactivate' said || fail "the install does not name conda"
+"${conda[@]}" meson setup build >said 2>&1 && ! "${conda[@]}" tools/quickstart >said 2>&1 || fail "conda does not break a configured build/"
+tools/quickstart >said 2>&1 || fail "a configured build/ stays broken"
+
+# An environment that does no harm keeps the user's compiler.
+rm -r build build-quick
+printf '#!/bin/sh\necho "$*" >>%s/compiled\nexec cc "$@"\n' "$T" | install /dev/stdin conda/own-cc
+CONDA_PREFIX=$T/conda CC=$T/conda/own-cc tools/quickstart >said 2>&1 && grep -q broken.c compiled || fail "it ignores CC"
 
 rm -r build build-quick
 echo "dependency('no-such-library')" >>meson.build

@@ -29,6 +29,7 @@ fuse_check() {
 		As root, run: $remedy
 		A container needs these flags instead:
 		    --device /dev/fuse --cap-add SYS_ADMIN --security-opt apparmor=unconfined
+		See "Trying Lokt in a container" in tools/docs/lokt-containers.7.md.
 	END
 	return 1
 }
@@ -57,25 +58,53 @@ failure_cut() {
 		END { if (!failed) for (i = count > 30 ? count - 29 : 1; i <= count; i++) print lines[i] }'
 }
 
+# After a failed build, says how to leave a conda environment. The scripts do not leave it by themselves, because a user without
+# root may have meson or a library only there.
+conda_advise() {
+	[ -z "${CONDA_PREFIX-}" ] || cat <<-END
+		The conda environment $CONDA_PREFIX is active.
+		Its compiler, flags or pkg-config may hide the system's libraries.
+		Leave it (with micromamba: micromamba deactivate), and then try again:
+
+		    conda deactivate
+
+	END
+}
+
+# conda_note DIR: notes that this build may have the compiler, flags and libraries of the active conda environment.
+conda_note() {
+	[ -z "${CONDA_PREFIX-}" ] || [ ! -d "$1" ] || printf '%s\n' "$CONDA_PREFIX" >"$1/conda-prefix"
+}
+
+# conda_left DIR: this build is from a conda environment that is no longer active. Meson would keep what it found there.
+conda_left() {
+	[ -f "$1/conda-prefix" ] && [ "$(cat "$1/conda-prefix")" != "${CONDA_PREFIX-}" ]
+}
+
 # build_step COMMAND…: runs meson or ninja quietly. If that fails, it says why and exits.
 build_step() {
 	said=$("$@" 2>&1) && return
 	printf '%s\n' "$said" | failure_cut >&2
 	echo "${0##*/}: the build failed, for the reason above" >&2
 	too_old >&2
+	conda_advise >&2
 	exit 1
 }
 
 # build_in DIR OPTIONS TARGET…: builds the targets in DIR. It runs meson setup with OPTIONS if DIR is new, if the checkout has
-# moved, or if a target needs a library that was installed after the last setup.
+# moved, if a target needs a library that was installed after the last setup, or if the user has left a conda environment.
 build_in() {
 	folder=$1 options=$2
 	shift 2
 	[ ! -f "$folder/meson-private/coredata.dat" ] || options="--wipe $options"
-	# shellcheck disable=SC2086 # the options are words
-	{ ninja -C "$folder" build.ninja && ninja -C "$folder" -n "$@"; } >/dev/null 2>&1 ||
+	if conda_left "$folder" || ! { ninja -C "$folder" build.ninja && ninja -C "$folder" -n "$@"; } >/dev/null 2>&1; then
+		# shellcheck disable=SC2086 # the options are words
 		build_step meson setup $options "$folder"
-	build_step ninja -C "$folder" "$@"
+		rm -f "$folder/conda-prefix"
+		conda_note "$folder"
+	fi
+	# The user may have configured the folder in this environment.
+	(build_step ninja -C "$folder" "$@") || { conda_note "$folder" && exit 1; }
 }
 
 # build_targets TARGET…: builds these in build/, if that is configured. Otherwise it shares build-quick/ with tools/test,
