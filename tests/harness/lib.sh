@@ -39,6 +39,10 @@ export LOKT_BUILD LOKTFS LOKT TRY CROWD MANUAL
 export UNPACKED=$lib_tree/.cache/root
 [[ $PATH = *"$lib_tree/.cache/bin"* ]] || PATH+=:/usr/sbin:/sbin:$lib_tree/.cache/bin
 [ ! -d "$UNPACKED/usr/share/terminfo" ] || export TERMINFO_DIRS=:$UNPACKED/usr/share/terminfo
+# An unpacked git would run its subcommands from /usr/lib/git-core.
+if [ -d "$UNPACKED/usr/lib/git-core" ] && [ "$(type -P git)" -ef "$UNPACKED/usr/bin/git" ]; then
+	export GIT_EXEC_PATH=$UNPACKED/usr/lib/git-core
+fi
 
 . "$lib_tree/tests/harness/crash-lib.sh" || exit 1
 
