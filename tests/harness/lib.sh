@@ -224,6 +224,11 @@ is_root() {
 	[ "$EUID" = 0 ]
 }
 
+# may_trace: the test has CAP_SYS_PTRACE, so it and its daemon can inspect other users' processes. Docker's root cannot.
+may_trace() {
+	((0x$(sed -n 's/^CapEff:\s*//p' /proc/self/status) >> 19 & 1))
+}
+
 # for_others [OPTIONS]: prints them, and allow_other for root. Only root's test can be another user, and use that option.
 for_others() {
 	if is_root; then echo "${1:+$1,}allow_other"; else echo "${1-}"; fi

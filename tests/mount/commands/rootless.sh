@@ -8,7 +8,7 @@ others_ready
 cp "$LOKT" bin
 export LOKT_MOUNT=$M
 rootless() { as "$ada" unshare -rmpf --mount-proc "$@" >said 2>&1; }
-rootless true || skip "no user namespaces here"
+rootless true || skip "a user cannot start a container here: $(<said)"
 
 lokt_start allow_other
 rootless bin/lokt doctor

@@ -13,8 +13,8 @@ daemon() {
 	as_user cat "$M/status.json" | jq -er ".daemon$1"
 }
 serves() {
-	[ "$(readlink "/proc/$(daemon .pid)/exe")" = "$1" ] &&
-		[ "$(readlink "/proc/$(daemon .supervisor_pid)/exe")" = "$1" ]
+	[ "$(as_user readlink "/proc/$(daemon .pid)/exe")" = "$1" ] &&
+		[ "$(as_user readlink "/proc/$(daemon .supervisor_pid)/exe")" = "$1" ]
 }
 restarted() {
 	[ "$(daemon .pid)" != "$1" ]
@@ -31,8 +31,10 @@ as_user "$T/bin/loktfs" -o "state=$T/home/$deep/s" "$M" </dev/null >"$T/daemon.l
 daemon '| .pid, .supervisor_pid' >>"$T/daemons"
 check "its owner upgrades it" as_user "$T/bin/newer" --upgrade "$M"
 wait_until 5 serves "$T/bin/newer" || fail "the old program is still there"
-check "root does" "$T/bin/roots" --upgrade "$M"
-wait_until 5 serves "$T/bin/roots" || fail "the old program is still there"
+if may_trace; then # the path of the supervisor's socket leads through its folder in /proc
+	check "root does" "$T/bin/roots" --upgrade "$M"
+	wait_until 5 serves "$T/bin/roots" || fail "the old program is still there"
+fi
 daemon '| .pid, .supervisor_pid' >>"$T/daemons"
 
 # No process can be started: who asks waits until one can.
