@@ -6,3 +6,6 @@ foreach mode : ['single', 'cluster']
 endforeach
 test('kubernetes-overlay', bash, args: files('overlay.sh'), env: in_build, kwargs: in_containers)
 test('node-script', bash, args: files('node-script.sh'), env: in_build, kwargs: in_containers)
+# It runs alone, since the tests inside it share the machine's ports, but cannot see which ones other tests have reserved.
+test('container-trying', bash, args: files('trying.sh'), env: in_build, is_parallel: false,
+  kwargs: in_containers + {'timeout': 2500, 'priority': -1})
