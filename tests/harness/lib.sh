@@ -126,7 +126,8 @@ lib_need_fuse() {
 lib_memory_prefer() {
 	local folder=/run/user/$EUID
 	[ "$EUID" != 0 ] || folder=/dev/shm
-	[ ! -w "$folder" ] || export TMPDIR=$folder
+	# Docker mounts /dev/shm with noexec, and each test loads a library from its folder.
+	[ ! -w "$folder" ] || grep -q " $folder tmpfs [^ ]*noexec" /proc/mounts || export TMPDIR=$folder
 }
 
 # Runs the test once more, inside; never returns.

@@ -38,7 +38,7 @@ others_are "$ada"
 "${lib_as[@]}" mkdir "$M/files/made" &
 maker=$!
 lib_as=()
-wait_until 5 grep -q 'request_wait\|fuse' "/proc/$maker/wchan" || fail "mkdir does not wait"
+wait_until 5 as "$ada" grep -q 'request_wait\|fuse' "/proc/$maker/wchan" || fail "mkdir does not wait"
 "$TRY" "settle:$M"
 kill -STOP "$maker" && kill -CONT "$maker"
 "$TRY" "settle:$M"

@@ -2,14 +2,14 @@
 # suites: checked kernel
 # All of Lokt dies in a time namespace whose clocks began after most processes of the machine: they have nothing to do
 # with a hold that came later.
-if [ -z "${LOKT_CLOCKS-}" ] && unshare --time true 2>/dev/null; then
+if [ -z "${LOKT_CLOCKS-}" ] && unshare --time --boottime 1 true 2>/dev/null; then
 	past=$((60 - $(cut -d. -f1 /proc/uptime)))
 	LOKT_CLOCKS=new exec unshare --time --fork --boottime $past --monotonic $past bash "$0"
 fi
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 flights exclusive
 . "$lib_tree/tests/harness/orphans-lib.sh" || exit 1
-[ -n "${LOKT_CLOCKS-}" ] || skip "time namespaces need root"
+[ -n "${LOKT_CLOCKS-}" ] || skip "a time namespace needs CAP_SYS_ADMIN and CAP_SYS_TIME"
 
 lokt_start
 hold alive alive
