@@ -22,7 +22,7 @@ as "$bob" bash -c 'cd "$1" && mkdir -p v2 releases/v2 && echo ok | tee v2/f >rel
 for target in v2 v2/ ./v2 releases/v2 releases/v2/ ./releases//v2/.; do
 	check "a link to $target" as "$bob" ln -sfn "$target" "$F/current"
 	same "through $target" "ok ok" "$(cat "$F/current/f") $(as "$ada" cat "$F/current/f")"
-	# The end of this test has what ada reads if the daemon cannot see her system call.
+	# Without CAP_SYS_PTRACE the daemon cannot see ada's system call. The end of this test checks what she reads then.
 	! may_trace || check "readlink shows $target" wait_until 10 shows "$target" as "$ada" readlink "$F/current"
 	check "ls shows $target" wait_until 10 shows " -> $target" ls -l "$F/current"
 	check "tar stores $target" wait_until 10 shows " -> $target" archived
