@@ -12,6 +12,7 @@
 #include "mosaic/paint/ledger.h"
 
 #define SLOT_MS 100
+#define READ_BYTES 65536
 
 int board_open(struct board *board, const struct mosaic *mosaic)
 {
@@ -25,7 +26,6 @@ int board_open(struct board *board, const struct mosaic *mosaic)
 	board->start_ms = monotonic_ms();
 	board->tiles = calloc(board->total, sizeof(board->tiles[0]));
 	board->fd = mosaic_open(mosaic->dir, MOSAIC_LEDGER, O_RDONLY);
-	lines_init(&board->lines, board->fd);
 	if (board->tiles && board->fd >= 0)
 		return 0;
 	return board->tiles ? errno : ENOMEM;
@@ -33,7 +33,6 @@ int board_open(struct board *board, const struct mosaic *mosaic)
 
 void board_close(struct board *board)
 {
-	lines_finish(&board->lines);
 	free(board->tiles);
 	board->tiles = NULL;
 	if (board->fd >= 0)
@@ -87,18 +86,32 @@ static void board_line(struct board *board, const char *line, size_t len)
 	board->slots[board->slot % BOARD_SLOTS]++;
 }
 
+/* Takes in the whole lines of one read, and returns false if there were none. It keeps nothing of an incomplete line, because
+ * the next holder of the lock replaces such a line. */
+static bool board_read(struct board *board)
+{
+	char text[READ_BYTES], *line = text, *newline;
+	const ssize_t size = pread(board->fd, text, sizeof(text), board->resume);
+
+	while (size > 0 && (newline = memchr(line, '\n', (size_t)(text + size - line)))) {
+		*newline = '\0';
+		board_line(board, line, (size_t)(newline - line));
+		line = newline + 1;
+	}
+	board->resume += line - text;
+	return line > text;
+}
+
 void board_pull(struct board *board)
 {
 	int64_t slot = (monotonic_ms() - board->start_ms) / SLOT_MS;
-	char *line;
-	size_t len;
 
 	if (slot - board->slot > BOARD_SLOTS)
 		board->slot = slot - BOARD_SLOTS;
 	while (board->slot < slot)
 		board->slots[++board->slot % BOARD_SLOTS] = 0;
-	while (lines_next(&board->lines, &line, &len) > 0)
-		board_line(board, line, len);
+	while (board_read(board))
+		continue;
 }
 
 bool board_damaged(const struct board *board)

@@ -5,8 +5,8 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/types.h>
 
-#include "base/lines.h"
 #include "mosaic/hosts.h"
 #include "client/seal.h"
 
@@ -41,7 +41,7 @@ struct board {
 	uint64_t first;      /* the smallest index of those; UINT64_MAX: none */
 	char h[SEAL_ROOM];   /* of the last line */
 	int fd;              /* owned */
-	struct lines lines;
+	off_t resume;        /* the end of the last whole line in the ledger */
 	int64_t start_ms;
 	int64_t slot;                /* the tenth of a second since the start that it is now */
 	uint32_t slots[BOARD_SLOTS]; /* a ring: tiles by the tenth they came in */
