@@ -7,10 +7,15 @@
 #include "mosaic/paint/next.h"
 #include "mosaic/paint/tile.h"
 #include "mosaic/paint/wait.h"
+#include "mosaic/paint/wake.h"
 #include "mosaic/paint/worker.h"
 #include "mosaic/reports.h"
 
 #define NAPS 10 /* in the broken mode a worker falls asleep over one tile in so many */
+
+/* Without a lock, a worker pauses this long between reading and writing mosaic.next. The gap is otherwise so short that
+ * only a few of 2,304 tiles are claimed twice, and how many depends on the machine. */
+#define RACE_US 500
 
 struct claim {
 	uint64_t i;
@@ -35,6 +40,8 @@ static int single_claim(struct worker *worker, struct claim *claim)
 	}
 	if (claim->i >= mosaic_total(worker->mosaic))
 		return 0;
+	if (!locked)
+		wake_sleep(RACE_US);
 	return next_write(worker->next, claim->i + 1);
 }
 
