@@ -58,7 +58,7 @@ lokt_sources = files(
 lokt_sources += custom_target('page_parts.c', output: 'page_parts.c', command: [find_program('python3'), '@INPUT@', '@OUTPUT@'],
   input: ['commands/jobs/page/embed.py', 'commands/jobs/page/page.html', 'commands/jobs/page/style.css', 'commands/jobs/page/script.js'])
 mosaic_sources = files(
-  'mosaic/board.c', 'mosaic/colour.c', 'mosaic/crew.c', 'mosaic/demo.c', 'mosaic/escape.c', 'mosaic/findings.c',
+  'mosaic/amount.c', 'mosaic/board.c', 'mosaic/colour.c', 'mosaic/crew.c', 'mosaic/demo.c', 'mosaic/escape.c', 'mosaic/findings.c',
   'mosaic/hooks.c', 'mosaic/hosts.c', 'mosaic/mosaic.c', 'mosaic/order.c', 'mosaic/padlock.c', 'mosaic/plan.c',
   'mosaic/play.c', 'mosaic/private.c', 'mosaic/records.c', 'mosaic/reports.c', 'mosaic/run.c', 'mosaic/summary.c', 'mosaic/tail.c',
   'mosaic/verdict.c', 'mosaic/verify.c', 'mosaic/watch.c',
@@ -67,7 +67,7 @@ mosaic_sources = files(
   'mosaic/paint/wait.c', 'mosaic/paint/wake.c', 'mosaic/paint/worker.c',
   'mosaic/screen/depth.c', 'mosaic/screen/grid.c', 'mosaic/screen/help.c', 'mosaic/screen/layout.c',
   'mosaic/screen/paint.c', 'mosaic/screen/plain.c', 'mosaic/screen/side.c', 'mosaic/screen/tiles.c',
-  'mosaic/screen/view.c',
+  'mosaic/screen/flow.c', 'mosaic/screen/lists.c', 'mosaic/screen/view.c',
 )
 lokt_needs = [base, dependency('ncursesw', static: static), dependency('threads')]
 

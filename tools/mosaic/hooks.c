@@ -49,13 +49,14 @@ static bool lock_freeze(struct run *run, bool freeze)
 
 	duration_spell(time, ms);
 	if (err == ENOENT)
-		note(&run->hooks, "it is not frozen");
+		note(&run->hooks, "The lock is not frozen.");
 	else if (err)
-		note(&run->hooks, "cannot %s: %s", freeze ? "freeze" : "unfreeze", strerror(err));
+		note(&run->hooks, "Cannot %s the lock: %s", freeze ? "freeze" : "unfreeze",
+			strerror(err));
 	else if (freeze)
-		note(&run->hooks, "frozen for %s: u lifts it", time);
+		note(&run->hooks, "Frozen for %s. Press u to unfreeze.", time);
 	else
-		note(&run->hooks, "unfrozen");
+		note(&run->hooks, "The lock is no longer frozen.");
 	return err == 0;
 }
 
@@ -125,23 +126,40 @@ static void kill_begin(struct run *run)
 static void kill_try(struct run *run)
 {
 	struct hooks *hooks = &run->hooks;
+	/* A key must not take effect long after it was pressed, so only a planned kill waits for the thaw. */
+	const bool frozen = hooks->asked && run->watch.frozen;
 	const pid_t pid = run->mosaic->two_phase ? tile_holder_kill(run)
 						 : holder_kill(run, run->mosaic->name);
 
-	if (pid == 0 && monotonic_ms() - hooks->killing_ms < KILL_PATIENCE)
+	if (pid == 0 && !frozen && monotonic_ms() - hooks->killing_ms < KILL_PATIENCE)
 		return;
 	hooks->killing_ms = 0;
+	hooks->asked = false;
 	*run->crew.linger = false;
-	if (pid < 0)
-		note(hooks, "the holder is none of the workers");
-	else if (pid == 0)
-		note(hooks, "nobody holds it");
+	if (pid > 0)
+		note(hooks, "Killed the holder, pid %d. Another worker will paint its tile.",
+			(int)pid);
+	else if (pid < 0)
+		note(hooks, "Nobody was killed: the holder is not a worker of this demo.");
+	else if (frozen)
+		note(hooks, "Nobody was killed: the lock is frozen and has no holder.");
 	else
-		note(hooks, "killed the holder, pid %d", (int)pid);
+		note(hooks, "Nobody was killed: no worker took the lock within %d s.",
+			KILL_PATIENCE / 1000);
 	if (pid <= 0 || hooks->killed)
 		return;
 	hooks->killed = run->watch.evidence.victim = pid;
 	hooks->killed_at = board_percent(&run->board);
+}
+
+/* Answers the key k. */
+static void kill_ask(struct run *run)
+{
+	note(&run->hooks, "Waiting for a worker to take the lock, to kill it.");
+	watch_refresh(&run->watch);
+	run->hooks.asked = true;
+	kill_begin(run);
+	kill_try(run);
 }
 
 /* ---- all hooks ---- */
@@ -156,9 +174,9 @@ static void log_corrupt(struct run *run)
 	if (err)
 		run->stopped = CODE_ERROR;
 	if (err)
-		note(hooks, "cannot damage the log: %s", strerror(err));
+		note(hooks, "Cannot damage the log: %s", strerror(err));
 	else
-		note(hooks, "killed the lock service, damaged its log: it serves again");
+		note(hooks, "Lock service restarted after a kill and log damage.");
 }
 
 void hooks_tick(struct run *run)
@@ -174,6 +192,7 @@ void hooks_tick(struct run *run)
 	if (!hooks->frozen && percent >= plan->freeze_at) {
 		hooks->frozen_at = percent;
 		run->watch.evidence.freezing = hooks->frozen = lock_freeze(run, true);
+		watch_refresh(&run->watch);
 	}
 	if (!hooks->killed && !hooks->killing_ms && percent >= plan->kill_at)
 		kill_begin(run);
@@ -185,10 +204,14 @@ void hooks_tick(struct run *run)
 
 void hooks_key(struct run *run, char key)
 {
-	if (!mosaic_locked(run->mosaic))
-		note(&run->hooks, "there is no lock");
-	else if (key != 'k')
+	if (key == 'h') {
+		note(&run->hooks, "There is only one host. To paint on a cluster, repeat --mount.");
+	} else if (!mosaic_locked(run->mosaic)) {
+		note(&run->hooks, "This run has no lock to freeze, and no holder to kill.");
+	} else if (key == 'k') {
+		kill_ask(run);
+	} else {
 		lock_freeze(run, key == 'f');
-	else if (!run->hooks.killing_ms)
-		kill_begin(run);
+		watch_refresh(&run->watch);
+	}
 }

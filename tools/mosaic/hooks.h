@@ -13,6 +13,7 @@ struct hooks {
 	bool frozen; /* the planned freeze has begun */
 	unsigned frozen_at;
 	int64_t killing_ms; /* since when it tries to kill a holder; 0: it does not */
+	bool asked;         /* the key k began that attempt */
 	pid_t killed;       /* the first holder that was killed; 0: none yet */
 	unsigned killed_at;
 	bool corrupted; /* the log was damaged, and the lock service has recovered */
@@ -25,7 +26,7 @@ struct hooks {
 /* Runs the hooks that are due. Call it often, because the holder changes often. */
 void hooks_tick(struct run *run);
 
-/* Does what a key asks for: f, u or k. */
+/* Does what a key asks for: f, u or k. For h, it explains that there is only one host. */
 void hooks_key(struct run *run, char key);
 
 #endif

@@ -67,22 +67,20 @@ static bool line_is_routine(const char *line)
 	return strstr(line, "\"event\":\"acquire\"") || strstr(line, "\"event\":\"release\"");
 }
 
-/* The place for an event: that of the last one of its kind, where that is, lest the lines dance;
- * else the foremost, emptied, and the one that has been still for longest goes. */
+/* Returns the row for an event. That is the newest row if it has the same kind and reason, and else an empty row after it. */
 static struct happening *watch_place(struct watch *watch, const char *kind, const char *reason)
 {
 	struct happening *last = watch->last;
-	size_t oldest = 0;
 
-	for (size_t i = 0; i < WATCH_EVENTS; i++) {
-		if (strcmp(last[i].kind, kind) == 0 && strcmp(last[i].reason, reason) == 0)
-			return &last[i];
-		if (last[i].number < last[oldest].number)
-			oldest = i;
-	}
-	memmove(&last[1], &last[0], oldest * sizeof(last[0]));
-	last[0] = (struct happening){0};
-	return &last[0];
+	if (watch->events > 0 && strcmp(last[watch->events - 1].kind, kind) == 0 &&
+		strcmp(last[watch->events - 1].reason, reason) == 0)
+		return &last[watch->events - 1];
+	if (watch->events == WATCH_EVENTS)
+		memmove(&last[0], &last[1], (WATCH_EVENTS - 1) * sizeof(last[0]));
+	else
+		watch->events++;
+	last[watch->events - 1] = (struct happening){0};
+	return &last[watch->events - 1];
 }
 
 /* The words of an event that fit beside a picture: "deny frozen", "freeze 10 s". */
@@ -112,7 +110,6 @@ static void happening_take(struct watch *watch, const cJSON *event)
 	event_shorten(place, event);
 	place->red = event_is_red(event);
 	place->count += (uint64_t)json_int(event, "count", 1);
-	place->number = ++watch->events;
 }
 
 static void watch_line(struct watch *watch, const char *line)
@@ -128,23 +125,27 @@ static void watch_line(struct watch *watch, const char *line)
 
 /* ---- the status ---- */
 
-/* Takes the waiters out of the text of a status, which are most of it: thousands. How many those
- * were. What is left is a status without any. */
-static uint64_t waiters_cut(char *text)
+/* Counts the waiters in the text of a status, and notes the first ones. It then removes them from the text, because parsing
+ * thousands of them would be slow. */
+static void waiters_cut(struct watch *watch, char *text)
 {
 	static const char list[] = "\"waiters\":[", one[] = "\"position\":";
 	char *from = strstr(text, list), *to = from ? strstr(from, "],\"freeze\":") : NULL;
-	uint64_t count = 0;
 
+	watch->waiting = 0;
 	if (!to)
-		return 0;
+		return;
 	*to = '\0';
 	from += strlen(list);
-	for (const char *at = from; (at = strstr(at, one)); at += strlen(one))
-		count++;
+	for (const char *at = from; (at = strstr(at, one)); at += strlen(one)) {
+		if (watch->waiting < WATCH_QUEUE) {
+			json_u64(at, "pid", &watch->queue[watch->waiting].pid);
+			json_u64(at, "waited_ms", &watch->queue[watch->waiting].waited_ms);
+		}
+		watch->waiting++;
+	}
 	*to = ']';
 	memmove(from, to, strlen(to) + 1);
-	return count;
 }
 
 static void status_take(struct watch *watch, const cJSON *status)
@@ -173,7 +174,7 @@ static void watch_status(struct watch *watch)
 		text = json_slurp(path);
 	if (text) {
 		errno = EBADMSG;
-		watch->waiting = waiters_cut(text);
+		waiters_cut(watch, text);
 		status = json_parse(text);
 	}
 	watch->error = status ? 0 : errno;
@@ -225,6 +226,12 @@ void watch_pull(struct watch *watch)
 	if (rest > REST_MAX_MS)
 		rest = REST_MAX_MS;
 	watch->due_ms = now + (rest > WATCH_POLL_MS ? rest : WATCH_POLL_MS);
+}
+
+void watch_refresh(struct watch *watch)
+{
+	watch->due_ms = 0;
+	watch_pull(watch);
 }
 
 int64_t watch_left_ms(const struct watch *watch, int64_t ms)

@@ -16,16 +16,22 @@
 struct mosaic;
 
 #define WATCH_EVENTS 8
+#define WATCH_QUEUE 64
 #define WATCH_POLL_MS 250
 
+/* An event of the log, or a run of events with the same kind and reason. */
 struct happening {
 	char kind[24], reason[24];
-	char text[96];   /* both of them, or what else is to be said of it */
-	char time[16];   /* of the last one */
-	pid_t pid;       /* the same; 0: there is none */
-	bool red;        /* see event_is_red() */
-	uint64_t count;  /* how many of these came */
-	uint64_t number; /* of the last one, counted through all that came */
+	char text[96];  /* both of them, or what else is to be said of it */
+	char time[16];  /* of the last one */
+	pid_t pid;      /* the same; 0: there is none */
+	bool red;       /* see event_is_red() */
+	uint64_t count; /* how many of these came */
+};
+
+/* A process that waits for the lock. */
+struct watch_waiter {
+	uint64_t pid, waited_ms;
 };
 
 struct evidence {
@@ -46,8 +52,8 @@ struct watch {
 	bool serving[HOSTS_MAX];
 	char states[HOSTS_MAX][HOST_WORD]; /* see host_serves() */
 	struct tail tail;
-	struct happening last[WATCH_EVENTS]; /* each kind once, the newest first */
-	uint64_t events;
+	struct happening last[WATCH_EVENTS]; /* the latest events in order, the newest last */
+	int events;                          /* how many of `last` are in use */
 	struct evidence evidence;
 
 	/* The status when it was last read. */
@@ -61,6 +67,7 @@ struct watch {
 	char freezer[LABEL_ROOM];
 	int64_t thaw_ms; /* at seen_ms, until the thaw */
 	uint64_t waiting;
+	struct watch_waiter queue[WATCH_QUEUE]; /* the first of the `waiting` processes, in order */
 };
 
 /* Begins to watch; without a lock (--mode nolock) there is nothing to see. */
@@ -70,6 +77,9 @@ void watch_close(struct watch *watch);
 /* Takes in new events, and the status: four times a second, or less often where reading it takes
  * long. */
 void watch_pull(struct watch *watch);
+
+/* Does the same, but reads the status even if that is not due yet. */
+void watch_refresh(struct watch *watch);
 
 /* What is left now of `ms` that were left when the status was read; not below 0. */
 int64_t watch_left_ms(const struct watch *watch, int64_t ms);

@@ -131,7 +131,7 @@ sees 'host .* c  (stalled|joining)'
 etcd_resume "$leader"
 paints c
 
-sees 'chain +whole'
+sees 'chain +intact'
 sees 'workers +3'
 press q
 ended 130

@@ -50,8 +50,8 @@ sees 'm1 +32x32 hilbert'
 sees '[1-9][0-9]*/1024 +[0-9]+ %'
 sees "holder +$(id -un)  pid [0-9]+ +(expires )?[012]\\.[0-9] s"
 sees 'frozen +no'
-sees 'chain +whole, [1-9][0-9]* lines'
-sees 'rate 1 s +[0-9.]+ /s'
+sees 'chain +intact, [1-9][0-9]* tile'
+sees 'tiles +[0-9.]+/s now'
 sees 'workers +4'
 sees '[0-9:]{8}  renew 2 s'
 wait_until 10 has_colours "8;2;$(head -n 1 "$T/m1/mosaic.ledger.jsonl" | jq -r '.rgb | join(";")')m" ||
@@ -60,7 +60,7 @@ wait_until 10 has_colours "8;2;$(head -n 1 "$T/m1/mosaic.ledger.jsonl" | jq -r '
 # ---- keys ----
 press '?'
 sees 'any key closes this'
-sees 'kill the worker that holds the lock'
+sees 'Kill the worker that holds the lock'
 press x
 misses 'any key closes this'
 press v
@@ -76,11 +76,11 @@ press p
 misses PAUSED
 check "and goes on" wait_until 10 more_than "$before"
 press k
-sees 'killed +1'
+sees '\(1 killed\)'
 if keeps_exits; then sees 'auto-prune killed'; else sees auto-prune; fi
 press f
 sees 'FROZEN [0-9]+\.[0-9] s'
-sees "frozen +yes by $(id -un)"
+sees "frozen +by $(id -un)"
 sees 'deny frozen'
 check "in the audit" happened '.event == "freeze" and .name == "m1"'
 before=$(done_now)
@@ -107,7 +107,7 @@ declare -A sequence=([direct]='48;2;' [many]='48;5;' [few]='\[4[1-6]m')
 while read -r words; do
 	# shellcheck disable=SC2086 # they are words
 	paint 100x24 ${words%%:*}
-	sees 'chain +whole, [1-9]'
+	sees 'chain +intact, [1-9]'
 	for kind in direct many few; do
 		if [ $kind = "${words##*: }" ]; then
 			wait_until 10 has_colours "${sequence[$kind]}" || fail "$words: no $kind colours"
@@ -144,7 +144,8 @@ ended 130
 # ---- what breaks is seen ----
 paint 100x30 -- --mode nolock --tile-delay 10ms --chunk-delay 5ms --workers 8 --grid 200x100
 sees BROKEN
-sees '[0-9]+ twice, [1-9][0-9]* out of chain'
+sees '[0-9]+ duplicate'
+sees '[1-9][0-9,]* broken link'
 sees 'first at tile [0-9]+'
 # Two workers claim the same tile only by chance, so the test sets their counter back.
 wait_until 10 eval 'echo 0 1<>"$T/$name/mosaic.next" && on_screen ╳' || fail "no tile is marked as painted twice: $(screen)"
@@ -157,7 +158,7 @@ ended 130
 # ---- whatever ends it ----
 for signal in INT QUIT; do
 	paint 80x24
-	sees 'chain +whole, [1-9]'
+	sees 'chain +intact, [1-9]'
 	press "C-$([ $signal = INT ] && echo c || echo '\')"
 	ended $((128 + $(kill -l $signal)))
 	left $name
@@ -165,13 +166,13 @@ done
 
 # The terminal is closed.
 paint 80x24
-sees 'chain +whole, [1-9]'
+sees 'chain +intact, [1-9]'
 tm kill-session -t show
 left $name
 
 # ---- the lock service hangs ----
 paint 80x24
-sees 'chain +whole, [1-9]'
+sees 'chain +intact, [1-9]'
 # No signal ends a process whose request the server has read and not answered (fs/FUSE.md, fact 5). So stop the demo
 # before the server. SIGSTOP takes effect only when the demo has no request pending.
 demo=$(shown_pid)
@@ -197,7 +198,7 @@ for end in fg 'kill %1'; do
 	name=job${#end}
 	press "clear; $LOKT demo mosaic --mount $M --dir $T/$name --name $name --grid 32x32 --workers 4 --tile 4 \
 		--tile-delay 50ms --chunk-size 8 --chunk-delay 40ms" Enter
-	sees 'chain +whole, [1-9]'
+	sees 'chain +intact, [1-9]'
 	press C-z
 	sees 'Stopped'
 	check "given back" wait_until 5 given_back
@@ -205,7 +206,7 @@ for end in fg 'kill %1'; do
 	sees '^ ?echo ?$'
 	press "$end" Enter
 	if [ "$end" = fg ]; then
-		sees 'chain +whole, [1-9]'
+		sees 'chain +intact, [1-9]'
 		misses '^sh>'
 		before=$(done_now)
 		check "it goes on" wait_until 10 more_than "$before"
@@ -221,7 +222,7 @@ sees 'code 7,'
 # shellcheck disable=SC2016 # for the shell in the terminal
 shows 80x24 sh -c '"$@" </dev/null' sh "$LOKT" demo mosaic --mount "$M" --dir "$T/deaf" --name deaf \
 	--grid 32x32 --workers 4 --tile 4 --tile-delay 50ms --chunk-size 8 --chunk-delay 40ms
-sees 'chain +whole, [1-9]'
+sees 'chain +intact, [1-9]'
 refute "no keys" on_screen 'q quit'
 press q
 press C-c

@@ -13,37 +13,34 @@ static const struct {
 	enum tint tint;
 	bool lock; /* only where there is one */
 } help[] = {
-	{"f  u", "freeze the lock for a while; lift that", TINT_STRONG, true},
-	{"k", "kill the worker that holds the lock", TINT_STRONG, true},
-	{.word = "v",
-		.text = "show the ledger's tiles, or the picture's pixels",
-		.tint = TINT_STRONG},
-	{"h", "in a cluster, colour each tile by its host", TINT_STRONG, true},
-	{.word = "p",
-		.text = "stop drawing, go on; the work goes on all the time",
-		.tint = TINT_STRONG},
-	{.word = "q", .text = "stop it all", .tint = TINT_STRONG},
-	{.word = "", .text = ""},
-	{.word = "tile",
-		.text = "in the ledger: one line, chained to the one before",
-		.tint = TINT_GOOD},
-	{.word = "grey", .text = "not yet; the lighter ones are being painted", .tint = TINT_QUIET},
-	{"cold", "the lock is frozen: nobody gets it until it thaws", TINT_COLD, true},
-	{.word = "dark",
-		.text = "its line is out of the chain: two wrote at a time",
-		.tint = TINT_BAD},
-	{.word = "cross", .text = "painted twice", .tint = TINT_BAD},
-	{.word = "", .text = ""},
-	{"wait", "for the lock: half of all waits took less than p50", TINT_QUIET, true},
-	{"timeouts", "gave up waiting, and tried again later", TINT_QUIET, true},
-	{"impatient", "the same, of workers who wait 100 ms at most", TINT_QUIET, true},
-	{.word = "recovered", .text = "tiles of the dead that others painted", .tint = TINT_QUIET},
-	{"lost", "holds that ended too soon: not entered", TINT_QUIET, true},
-	{"fenced", "came with an old token, and were refused", TINT_QUIET, true},
+	{"f  u", "Freeze / unfreeze the lock", TINT_STRONG, true},
+	{"k", "Kill the worker that holds the lock", TINT_STRONG, true},
+	{"v", "Switch between the ledger's tiles and the picture's pixels", TINT_STRONG, false},
+	{"h", "Colour each tile by the host that painted it (in a cluster)", TINT_STRONG, true},
+	{"p", "Pause or resume the display (workers keep running)", TINT_STRONG, false},
+	{"q", "Stop the workers and quit", TINT_STRONG, false},
+	{"", "", TINT_PLAIN, false},
+	{"coloured", "Painted, and recorded in the hash-chained ledger", TINT_GOOD, false},
+	{"grey", "Not painted yet (light grey: being painted)", TINT_QUIET, false},
+	{"blue-grey", "Not painted yet, and the lock is frozen", TINT_COLD, true},
+	{"dark", "Hash chain broken: two workers wrote at once", TINT_BAD, false},
+	{"cross", "Painted more than once", TINT_BAD, false},
+	{"", "", TINT_PLAIN, false},
+	{"wait", "Time to get the lock; 95 % of the waits were within p95", TINT_QUIET, true},
+	{"timeouts", "Waits that reached --timeout; the worker then tries again", TINT_QUIET, true},
+	{"impatient", "Timeouts of workers with a 100 ms limit", TINT_QUIET, true},
+	{"recovered", "Tiles repainted after a worker was killed or lost the lock", TINT_QUIET,
+		true},
+	{"lost", "Tiles discarded because the lock was lost", TINT_QUIET, true},
+	{"fenced", "Writes refused because a newer holder had already written", TINT_QUIET, true},
+	{"renew, deny", "Events: a holder extended its TTL; a request was refused", TINT_QUIET,
+		true},
+	{"auto-prune", "Event: the lock was released because its holder had died", TINT_QUIET,
+		true},
 };
 
 #define HELP_LINES ((int)(sizeof(help) / sizeof(*help)))
-#define HELP_WIDE 66
+#define HELP_WIDE 76
 
 /* Clears the box and draws its frame. */
 static void box_draw(int y, int x, int high, int wide)

@@ -2,27 +2,27 @@
 #include "mosaic/screen/side.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/duration.h"
+#include "base/str.h"
+#include "mosaic/amount.h"
 #include "mosaic/colour.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/run.h"
+#include "mosaic/screen/flow.h"
 #include "mosaic/screen/layout.h"
+#include "mosaic/screen/lists.h"
 #include "mosaic/screen/paint.h"
 #include "base/statusline.h"
 
 #define COUNT_MS 250
-#define WIDE 60   /* columns from which the progress fits on one line */
-#define HIGH 8    /* lines from which the progress may take two */
-#define AIRY 14   /* lines from which there are a title and empty lines */
-#define REST 16   /* columns of the text at its right end */
-#define LABEL 10  /* columns of a label */
-#define NUMBER 19 /* least columns of an entry with a number */
-#define FACT 38   /* least columns of an entry with a fact or an event */
+#define WIDE 60 /* columns from which the progress fits on one line */
+#define HIGH 8  /* lines from which the progress may take two */
+#define AIRY 14 /* lines from which there are a title and empty lines */
+#define REST 16 /* columns of the text at its right end */
 
 void side_count(struct side *side)
 {
@@ -118,115 +118,72 @@ static void progress_draw(const struct side *side, const struct box *box, int li
 
 /* ---- entries ---- */
 
-/* Entries are placed side by side, in as many columns as fit. */
-struct flow {
-	struct box box; /* the remaining space, from this line on */
-	int column;     /* of the next entry */
-};
-
-/* Ends the current line if it has an entry, and leaves `air` lines empty. */
-static void flow_break(struct flow *flow, int air)
+static const char *rate_text(double rate)
 {
-	int lines = (flow->column > 0) + air;
-
-	flow->box.y += lines;
-	flow->box.high -= lines;
-	flow->column = 0;
+	return str("%.*f/s", rate < 10, rate);
 }
 
-static void entry_draw(struct flow *flow, int least, enum tint tint, const char *label,
-	const char *right, const char *format, ...) __attribute__((format(printf, 6, 7)));
-
-/* Draws a label, the text after it, and `right` at the right end, without its first words if it does not fit. If `right`
- * is NULL, the text itself is drawn there. */
-static void entry_draw(struct flow *flow, int least, enum tint tint, const char *label,
-	const char *right, const char *format, ...)
+/* Draws a count, unless it is 0. */
+static void count_draw(
+	struct flow *flow, const char *label, uint64_t count, const char *noun, const char *rest)
 {
-	const int columns = flow->box.wide < least ? 1 : flow->box.wide / least;
-	const int gap = flow->box.wide / columns > least + 2 ? 4 : 2;
-	const int wide = (flow->box.wide + gap) / columns - gap, y = flow->box.y;
-	int x = flow->box.x + flow->column * (wide + gap), room = wide - LABEL;
-	char text[160];
-	va_list args;
-
-	if (flow->box.high < 1)
-		return;
-	va_start(args, format);
-	vsnprintf(text, sizeof(text), format, args);
-	va_end(args);
-	text_draw(y, x, LABEL - 1, paint_tint(TINT_QUIET), label);
-	x += LABEL;
-	if (right) {
-		int used = text_draw(y, x, room, paint_tint(tint), text) + 1;
-
-		x += used;
-		room -= used;
-	}
-	right = right ? right : text;
-	while ((int)text_width(right) > room && strchr(right, ' '))
-		right = strchr(right, ' ') + 1;
-	text_right(y, x, room, paint_tint(tint), right);
-	if (++flow->column == columns)
-		flow_break(flow, 0);
+	if (count)
+		flow_entry(flow, TINT_PLAIN, label, str("%s %s", amount_of(count, noun), rest), "");
 }
 
-/* Draws a count that should be 0, in colour if it is not. */
-static void count_draw(struct flow *flow, enum tint tint, const char *label, uint64_t count)
+static uint64_t timeouts_count(const struct run *run)
 {
-	entry_draw(flow, NUMBER, count ? tint : TINT_PLAIN, label, NULL, "%" PRIu64, count);
-}
-
-static void wait_draw(struct flow *flow, const char *label, uint64_t us)
-{
-	entry_draw(
-		flow, NUMBER, TINT_PLAIN, label, NULL, "%.*f ms", us < 100000, (double)us / 1000);
+	return run->reports.counts[REPORT_TIMEOUT] + run->reports.counts[REPORT_IMPATIENT];
 }
 
 static void figures_draw(const struct side *side, struct flow *flow)
 {
 	const struct run *run = side->run;
-	const uint64_t *counts = run->reports.counts;
+	const uint64_t *counts = run->reports.counts, timeouts = timeouts_count(run);
+	const size_t killed = run->crew.killed;
 
-	entry_draw(flow, NUMBER, TINT_PLAIN, "rate 1 s", NULL, "%.1f /s", side->rate);
-	entry_draw(flow, NUMBER, TINT_PLAIN, "10 s", NULL, "%.1f /s", side->rate_long);
-	if (mosaic_locked(run->mosaic)) {
-		wait_draw(flow, "wait p50", side->wait_half);
-		wait_draw(flow, "p95", side->wait_most);
-	}
-	count_draw(flow, TINT_PLAIN, "workers", run->crew.alive);
+	flow_entry(flow, killed ? TINT_WAIT : TINT_PLAIN, "workers",
+		str("%zu%s", run->crew.alive, str_if(killed, " (%zu killed)", killed)),
+		str_if(mosaic_locked(run->mosaic), "%" PRIu64 " waiting", run->watch.waiting));
+	flow_entry(flow, TINT_PLAIN, "tiles",
+		str("%s now, %s over 10 s", rate_text(side->rate), rate_text(side->rate_long)), "");
 	if (!mosaic_locked(run->mosaic))
 		return;
-	count_draw(flow, TINT_PLAIN, "waiting", run->watch.waiting);
-	count_draw(flow, TINT_WAIT, "timeouts", counts[REPORT_TIMEOUT]);
-	count_draw(flow, TINT_WAIT, "impatient", counts[REPORT_IMPATIENT]);
-	count_draw(flow, TINT_BAD, "killed", run->crew.killed);
-	count_draw(flow, TINT_GOOD, "recovered", counts[REPORT_RECOVERED]);
-	count_draw(flow, TINT_WAIT, "lost", counts[REPORT_LOST]);
-	count_draw(flow, TINT_GOOD, "fenced", counts[REPORT_FENCED]);
+	flow_entry(flow, TINT_PLAIN, "timeouts",
+		timeouts ? str("%s (expected, retried)", amount_text(timeouts)) : "0", "");
+	flow_entry(flow, TINT_PLAIN, "wait",
+		str("median %s, p95 %s", amount_waited(side->wait_half),
+			amount_waited(side->wait_most)),
+		"");
+	count_draw(flow, "impatient", counts[REPORT_IMPATIENT], "timeout",
+		str("at %d ms", MOSAIC_IMPATIENT_MS));
+	count_draw(flow, "recovered", counts[REPORT_RECOVERED], "tile", "repainted");
+	count_draw(flow, "lost", counts[REPORT_LOST], "tile", "discarded");
+	count_draw(flow, "fenced", counts[REPORT_FENCED], "old token", "refused");
 }
 
 /* Draws the holder of the lock, and whether the lock is frozen. */
 static void lock_draw(const struct watch *watch, struct flow *flow)
 {
-	char time[DURATION_TEXT], right[DURATION_TEXT + 12] = "";
+	char time[DURATION_TEXT];
 
 	left_spell(time, watch_left_ms(watch, watch->left_ms));
-	if (watch->left_ms >= 0)
-		snprintf(right, sizeof(right), "expires %s", time);
 	if (watch->error)
-		entry_draw(flow, FACT, TINT_BAD, "holder", "", "%s", strerror(watch->error));
+		flow_entry(flow, TINT_BAD, "holder", report_reason(watch->error), "");
 	else if (watch->held)
-		entry_draw(flow, FACT, TINT_PLAIN, "holder", right, "%s  pid %d", watch->owner,
-			(int)watch->pid);
+		flow_entry(flow, TINT_PLAIN, "holder",
+			str("%s  pid %d", watch->owner, (int)watch->pid),
+			str_if(watch->left_ms >= 0, "expires %s", time));
 	else
-		entry_draw(flow, FACT, TINT_QUIET, "holder", "", "nobody");
+		flow_entry(flow, TINT_QUIET, "holder", "nobody", "");
 	left_spell(time, watch_left_ms(watch, watch->thaw_ms));
-	snprintf(right, sizeof(right), "thaws %s", time);
 	if (watch->frozen)
-		entry_draw(flow, FACT, TINT_COLD, "frozen", right, "%s by %s",
-			watch->frozen_all ? "all" : "yes", watch->freezer);
+		flow_entry(flow, TINT_COLD, "frozen",
+			str("by %s%s, %s left", watch->freezer, watch->frozen_all ? " (@all)" : "",
+				time),
+			"");
 	else
-		entry_draw(flow, FACT, TINT_QUIET, "frozen", "", "no");
+		flow_entry(flow, TINT_QUIET, "frozen", "no", "");
 }
 
 /* Draws a line for each host of a cluster: its colour, name, state and number of tiles. */
@@ -234,13 +191,12 @@ static void hosts_draw(const struct run *run, struct flow *flow)
 {
 	for (size_t i = 0; i < run->mosaic->hosts.count && flow->box.high > 0; i++) {
 		const struct box line = flow->box;
-		char tiles[24];
 
-		snprintf(tiles, sizeof(tiles), "%" PRIu64, run->board.by_host[i]);
-		entry_draw(flow, FACT, run->watch.serving[i] ? TINT_PLAIN : TINT_BAD, "host", tiles,
-			"%.16s  %s", run->mosaic->hosts.all[i].name, run->watch.states[i]);
-		if (paint_is_coloured() && line.wide > LABEL)
-			paint_put(line.y, line.x + LABEL - 2, MB_CUR_MAX > 1 ? L'■' : L'#',
+		flow_entry(flow, run->watch.serving[i] ? TINT_PLAIN : TINT_BAD, "host",
+			str("%.16s  %s", run->mosaic->hosts.all[i].name, run->watch.states[i]),
+			str("%" PRIu64, run->board.by_host[i]));
+		if (paint_is_coloured() && line.wide > FLOW_LABEL)
+			paint_put(line.y, line.x + FLOW_LABEL - 2, MB_CUR_MAX > 1 ? L'■' : L'#',
 				A_NORMAL, colour_of_host(i), NULL);
 		flow_break(flow, 0);
 	}
@@ -252,53 +208,34 @@ static void facts_draw(const struct run *run, struct flow *flow, bool all)
 	const struct board *board = &run->board;
 
 	if (board_damaged(board)) {
-		entry_draw(flow, FACT, TINT_BAD, "BROKEN", "",
-			"%" PRIu64 " twice, %" PRIu64 " out of chain", board->repeated,
-			board->unchained + board->unreadable);
-		entry_draw(flow, FACT, TINT_BAD, "", "", "first at tile %" PRIu64, board->first);
+		flow_entry(flow, TINT_BAD, "BROKEN", amount_of(board->repeated, "duplicate"), "");
+		flow_entry(flow, TINT_BAD, "",
+			amount_of(board->unchained + board->unreadable, "broken link"), "");
+		flow_entry(flow, TINT_BAD, "", str("first at tile %" PRIu64, board->first), "");
 	}
 	if (mosaic_locked(run->mosaic))
 		lock_draw(&run->watch, flow);
 	else
-		entry_draw(flow, FACT, TINT_WAIT, "lock", "", "none (--mode nolock)");
+		flow_entry(flow, TINT_WAIT, "lock", "none (--mode nolock)", "");
 	if (run->reports.error)
-		entry_draw(
-			flow, FACT, TINT_BAD, "error", "", "%s", report_reason(run->reports.error));
+		flow_entry(flow, TINT_BAD, "error", report_reason(run->reports.error), "");
 	if (all && !board_damaged(board))
-		entry_draw(flow, FACT, TINT_QUIET, "chain", "", "whole, %" PRIu64 " lines",
-			board->lines_read);
+		flow_entry(flow, TINT_QUIET, "chain",
+			str("intact, %s", amount_of(board->lines_read, "tile")), "");
 }
 
-static enum tint happening_tint(const struct happening *event)
+/* Returns an explanation of what is on the screen, which fits on two lines. */
+static const char *caption_text(const struct run *run)
 {
-	static const struct {
-		const char *kind;
-		enum tint tint;
-	} tints[] = {{"deny", TINT_WAIT}, {"freeze", TINT_COLD}, {"unfreeze", TINT_COLD},
-		{"thaw", TINT_COLD}, {"renew", TINT_GOOD}};
-
-	if (event->red)
-		return TINT_BAD;
-	for (size_t i = 0; i < sizeof(tints) / sizeof(*tints); i++)
-		if (strcmp(event->kind, tints[i].kind) == 0)
-			return tints[i].tint;
-	return TINT_PLAIN;
-}
-
-static void events_draw(const struct watch *watch, struct flow *flow)
-{
-	for (int i = 0; i < WATCH_EVENTS && watch->last[i].count; i++) {
-		const struct happening *event = &watch->last[i];
-		char count[24] = "", pid[24] = "";
-
-		if (event->count > 1)
-			snprintf(count, sizeof(count), "%s%" PRIu64, MB_CUR_MAX > 1 ? "×" : "x",
-				event->count);
-		if (event->pid > 0)
-			snprintf(pid, sizeof(pid), "pid %d", (int)event->pid);
-		entry_draw(flow, FACT, happening_tint(event), event->time, pid, "%-17s %s",
-			event->text, count);
-	}
+	if (!mosaic_locked(run->mosaic))
+		return "Nobody takes the lock, so the workers overwrite each other.";
+	if (run->watch.frozen)
+		return "The lock is frozen, so the workers wait until the freeze ends.";
+	if (run->mosaic->mode == MODE_BROKEN)
+		return "The lock expires too soon, so two workers may think that they hold it.";
+	if (timeouts_count(run))
+		return "Timeouts are expected in a long queue. The worker just tries again.";
+	return "Each worker waits for the lock, paints a tile, and releases the lock.";
 }
 
 /* ---- all of it ---- */
@@ -310,28 +247,54 @@ static void title_draw(const struct side *side, const struct box *box)
 	char text[160];
 
 	snprintf(text, sizeof(text), "%" PRIu64 "x%" PRIu64 " %s%s%s%s", mosaic->gx, mosaic->gy,
-		order_word(mosaic->order), mosaic->two_phase ? ", two phases" : "",
+		order_word(mosaic->order), mosaic->two_phase ? ", two-phase" : "",
 		mosaic->mode == MODE_LOKT             ? ""
 			: mosaic->mode == MODE_NOLOCK ? ", no lock"
-						      : ", broken",
+						      : ", short TTL",
 		mosaic->check_token ? ", tokens checked" : "");
 	text_right(box->y, box->x + used, box->wide - used, paint_tint(TINT_QUIET), text);
 }
 
-/* Draws the most important parts when space is short: the facts, and a line of events. */
-static void brief_draw(const struct run *run, struct flow *flow)
+/* Draws the most important parts when space is short. The last line has the answer to a key, or else the latest events.
+ * Returns false if there is no room for that line. */
+static bool brief_draw(const struct side *side, struct flow *flow)
 {
-	struct flow line;
+	const struct run *run = side->run;
+	const bool room = flow->box.high >= 2;
 
+	flow->box.high -= room;
+	hosts_draw(run, flow);
 	facts_draw(run, flow, false);
+	figures_draw(side, flow);
 	flow_break(flow, 0);
-	line = *flow;
-	line.box.high = flow->box.high > 0;
-	events_draw(&run->watch, &line);
-	flow_break(flow, run->watch.events > 0);
+	flow->box.high += room;
+	if (*run->hooks.note)
+		flow_sentence(flow, TINT_STRONG, flow->box.high, run->hooks.note);
+	else
+		lists_draw_events(&run->watch, flow, flow->box.high);
+	return room;
 }
 
-void side_draw(const struct side *side, const struct box *box)
+/* Draws all parts, with empty lines between them. */
+static void full_draw(const struct side *side, struct flow *flow)
+{
+	const struct run *run = side->run;
+	const int lines = flow_columns(flow) > 1 ? 1 : 2;
+
+	if (*run->hooks.note)
+		flow_sentence(flow, TINT_STRONG, lines, run->hooks.note);
+	else
+		flow_sentence(flow, TINT_PLAIN, lines, caption_text(run));
+	flow_break(flow, 1);
+	hosts_draw(run, flow);
+	facts_draw(run, flow, true);
+	figures_draw(side, flow);
+	flow_break(flow, 1);
+	if (mosaic_locked(run->mosaic))
+		lists_draw(&run->watch, flow);
+}
+
+bool side_draw(const struct side *side, const struct box *box)
 {
 	const int air = box->high >= AIRY, lines = box->wide >= WIDE || box->high < HIGH ? 1 : 2;
 	struct flow flow = {.box = *box};
@@ -340,19 +303,12 @@ void side_draw(const struct side *side, const struct box *box)
 		mvhline(box->y + y, box->x, ' ', box->wide);
 	if (air)
 		title_draw(side, box);
-	flow_break(&flow, 2 * air);
+	flow_break(&flow, air);
 	if (flow.box.high > 0)
 		progress_draw(side, &flow.box, lines);
-	flow_break(&flow, lines + air);
-	hosts_draw(side->run, &flow);
-	flow_break(&flow, air && side->run->mosaic->hosts.count);
+	flow_break(&flow, lines);
 	if (!air)
-		brief_draw(side->run, &flow);
-	figures_draw(side, &flow);
-	flow_break(&flow, air);
-	if (!air)
-		return;
-	facts_draw(side->run, &flow, true);
-	flow_break(&flow, air);
-	events_draw(&side->run->watch, &flow);
+		return brief_draw(side, &flow);
+	full_draw(side, &flow);
+	return true;
 }

@@ -2,6 +2,7 @@
 #ifndef MOSAIC_SCREEN_SIDE_H
 #define MOSAIC_SCREEN_SIDE_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct box;
@@ -19,8 +20,9 @@ struct side {
 /* Works out the figures, four times a second. */
 void side_count(struct side *side);
 
-/* Draws as many of them as there is room for, the important ones first. */
-void side_draw(const struct side *side, const struct box *box);
+/* Draws as many of them as there is room for, the important ones first. Returns true if there is room for the answer
+ * to a key. The caller must free its strings with str_release(). */
+bool side_draw(const struct side *side, const struct box *box);
 
 /* "FROZEN 8.2 s", the word for what stops or spoils the painting; "" if nothing does. Returns its
  * tint (see paint.h). */

@@ -10,6 +10,7 @@
 
 #include "base/terminal.h"
 #include "base/duration.h"
+#include "base/str.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/run.h"
 #include "mosaic/screen/depth.h"
@@ -105,19 +106,20 @@ static void keys_draw(const struct view *view)
 	mvhline(box->y, 0, ' ', COLS);
 	if (view->paused)
 		statusline_add(&bar, 0, A_REVERSE, "", " PAUSED ");
-	if (*note) {
+	if (*note && (view->paused || !view->noted))
 		statusline_add(&bar, 0, A_BOLD, "", "%s", note);
-	} else if (view->keys) {
+	if (view->keys) {
 		if (mosaic_locked(view->run->mosaic)) {
 			statusline_add(&bar, 1, A_NORMAL, "f", "freeze");
 			statusline_add(&bar, 2, A_NORMAL, "u", "unfreeze");
 			statusline_add(&bar, 3, A_NORMAL, "k", "kill holder");
 		}
-		statusline_add(&bar, 5, A_NORMAL, "p", view->paused ? "go on" : "pause");
-		statusline_add(&bar, 6, A_NORMAL, "v", view->sampled ? "ledger" : "picture");
+		statusline_add(&bar, 5, A_NORMAL, "p", view->paused ? "resume" : "pause");
+		statusline_add(
+			&bar, 6, A_NORMAL, "v", view->sampled ? "show ledger" : "show pixels");
 		if (view->run->mosaic->hosts.count)
-			statusline_add(
-				&bar, 3, A_NORMAL, "h", view->tiles.by_host ? "tiles" : "hosts");
+			statusline_add(&bar, 3, A_NORMAL, "h",
+				view->tiles.by_host ? "show tiles" : "show hosts");
 		statusline_add(&bar, 4, A_NORMAL, "?", "help");
 		statusline_add(&bar, 0, A_NORMAL, "q", "quit");
 	}
@@ -128,6 +130,7 @@ static void picture_draw(struct view *view)
 {
 	char word[SIDE_WORD], label[SIDE_WORD + 2] = "";
 	int tint = side_word(&view->side, word);
+	const void *mark = str_mark();
 
 	side_count(&view->side);
 	tiles_pull(&view->tiles, view->run->watch.frozen);
@@ -135,7 +138,8 @@ static void picture_draw(struct view *view)
 	if (*word)
 		snprintf(label, sizeof(label), " %s ", word);
 	frame_draw(&view->layout, tint, label, view->sampled);
-	side_draw(&view->side, &view->layout.side);
+	view->noted = side_draw(&view->side, &view->layout.side);
+	str_release(mark);
 }
 
 /* Counts the frame, and measures the time since the one before. */
@@ -168,8 +172,6 @@ void view_draw(struct view *view)
 /* Switches between the colours of the tiles and those of their hosts. */
 static void hosts_toggle(struct view *view)
 {
-	if (!view->run->mosaic->hosts.count)
-		return;
 	view->tiles.by_host = !view->tiles.by_host;
 	view->sampled = false;
 	tiles_sample(&view->tiles, false);
@@ -195,7 +197,11 @@ char view_key(struct view *view)
 			view->sampled = !view->sampled;
 			tiles_sample(&view->tiles, view->sampled);
 			break;
-		case 'h': hosts_toggle(view); break;
+		case 'h':
+			if (!view->run->mosaic->hosts.count)
+				return 'h';
+			hosts_toggle(view);
+			break;
 		case '?': view->help = true; break;
 		}
 	}
