@@ -66,23 +66,24 @@ static const struct flag flags[] = {
 	{FLAG("scenario", FLAG_TEXT, &wish.scenario, "SCENARIO",
 		"happy, freeze, crash, timeout, nolock, corrupt or all")},
 	{FLAG("grid", FLAG_TEXT, &wish.grid, "XxY", "tiles across and down (64x36)")},
-	{FLAG("workers", FLAG_NUMBER, &mosaic.workers, "N", "processes (512)"), .least = 1,
-		.limit = 16384},
+	{FLAG("workers", FLAG_NUMBER, &mosaic.workers, "N", "number of worker processes (512)"),
+		.least = 1, .limit = 16384},
 	{FLAG("order", FLAG_TEXT, &wish.order, "ORDER", "scanline, hilbert or spiral")},
 	{FLAG("mode", FLAG_TEXT, &wish.mode, "MODE",
 		"lokt, nolock (no lock) or broken (too short a TTL)")},
 	{FLAG("check-token", FLAG_ON, &mosaic.check_token, NULL,
-		"the files refuse a worker with an older fencing token")},
+		"refuse writes that carry an old fencing token")},
 	{FLAG("two-phase", FLAG_ON, &mosaic.two_phase, NULL,
 		"claim a tile, paint it in parallel, then commit it")},
-	{FLAG("name", FLAG_TEXT, &mosaic.name, "NAME", "the lock (mosaic)")},
-	{FLAG("ttl", FLAG_LIMIT, &mosaic.ttl_ms, "DUR", "TTL of every hold (2s; broken: 100ms)"),
+	{FLAG("name", FLAG_TEXT, &mosaic.name, "NAME", "name of the lock (mosaic)")},
+	{FLAG("ttl", FLAG_LIMIT, &mosaic.ttl_ms, "DUR",
+		 "TTL of the lock (2s; with --mode broken, 100ms)"),
 		.least = 1},
 	{FLAG("wait", FLAG_ON, &wish.wait, NULL, "wait for the lock (the default)")},
 	{FLAG("timeout", FLAG_LIMIT, &mosaic.timeout_ms, "DUR",
 		"give up one wait after DUR and try again (2s)")},
 	{FLAG("impatient", FLAG_PERCENT, &plan.impatient, "P%",
-		"share of the workers that give up after 100ms")},
+		"give P% of the workers a timeout of 100ms")},
 	{FLAG("freeze-at", FLAG_PERCENT, &plan.freeze_at, "P%",
 		"freeze the lock when P% is painted")},
 	{FLAG("freeze-for", FLAG_TIME, &plan.freeze_ms, "DUR",
@@ -90,7 +91,7 @@ static const struct flag flags[] = {
 		.least = 1},
 	{FLAG("kill-at", FLAG_PERCENT, &plan.kill_at, "P%", "kill the holder when P% is painted")},
 	{FLAG("corrupt-at", FLAG_PERCENT, &plan.corrupt_at, "P%",
-		"kill the lock service, damage its log, start it again")},
+		"kill the lock service and damage its log at P%")},
 	{FLAG("picture", FLAG_TEXT, &wish.picture, "PICTURE",
 		 "padlock, or noise (a random hue for each tile)"),
 		.release = 2},
@@ -99,7 +100,7 @@ static const struct flag flags[] = {
 	{FLAG("fps", FLAG_NUMBER, &mosaic.fps, "N", "frames a second (20)"), .least = 1,
 		.limit = 60},
 	{FLAG("view", FLAG_TEXT, &wish.view, "VIEW",
-		"show the ledger, or the picture itself as it is")},
+		"ledger (finished tiles) or picture (actual pixels)")},
 	{FLAG("tile", FLAG_NUMBER, &mosaic.tile, "N",
 		 "edge of a tile in the picture, in pixels (16)"),
 		.least = 1, .limit = TILE_MAX},
@@ -114,7 +115,7 @@ static const struct flag flags[] = {
 		 "the mount (or LOKT_MOUNT); repeat for a cluster's hosts"),
 		.limit = HOSTS_MAX + 1},
 	{FLAG("private", FLAG_ON, &wish.stage.private, NULL,
-		"start its own lock service (default if there is none)")},
+		"start a separate lock service (default if no mount)")},
 	{FLAG("dir", FLAG_TEXT, &wish.dir, "DIR",
 		"where to paint (demo/mosaic in $LOKT_ROOT or .lokt)")},
 	{FLAG("verify", FLAG_TEXT, &wish.verify, "DIR", "only check the mosaic in DIR")},
@@ -124,11 +125,13 @@ static const struct flag flags[] = {
 static int wish_picture(const struct args *args)
 {
 	if (!grid_parse(&mosaic, wish.grid))
-		return args_refuse(args, "--grid takes two numbers from 1 to %d as 64x36, not '%s'",
-			GRID_MAX, wish.grid);
+		return args_refuse(args,
+			"--grid takes two numbers from 1 to %d, such as 64x36, not '%s'", GRID_MAX,
+			wish.grid);
 	if (mosaic_total(&mosaic) * mosaic.tile * mosaic.tile * 3 > PICTURE_LIMIT)
 		return args_refuse(args,
-			"a picture of %s tiles with an edge of %" PRIu64 " is over 1 GiB",
+			"%s tiles of %" PRIu64
+			" pixels would take over 1 GiB; use a smaller --grid or --tile",
 			wish.grid, mosaic.tile);
 	mosaic.order = order_parse(wish.order);
 	if (mosaic.order == ORDERS)
@@ -168,7 +171,8 @@ static int wish_mode(const struct args *args)
 	if (mosaic.ttl_ms == DURATION_UNSET)
 		mosaic.ttl_ms = mosaic.mode == MODE_BROKEN ? 100 : 2000;
 	if (mosaic.mode == MODE_BROKEN && mosaic.ttl_ms == DURATION_NONE)
-		return args_refuse(args, "--mode broken needs a TTL that can end");
+		return args_refuse(
+			args, "--mode broken needs a lock that expires; leave out --ttl none");
 	return name_accept(mosaic.name) ? CODE_OK : CODE_USAGE;
 }
 
@@ -178,19 +182,21 @@ static int wish_clash(const struct args *args)
 	bool locked = mosaic_locked(&mosaic);
 
 	if (plan.scenario != SCENARIO_NONE && mode_parse(wish.mode) != MODE_LOKT)
-		return args_refuse(args, "either --scenario or --mode");
+		return args_refuse(args, "--scenario cannot be combined with --mode");
 	if (mosaic.check_token && !locked)
-		return args_refuse(args, "without a lock there is no --check-token");
+		return args_refuse(
+			args, "--check-token needs a lock, so it cannot be combined with nolock");
 	if (mosaic.two_phase && (mosaic.mode != MODE_LOKT || mosaic.check_token))
-		return args_refuse(args, "--two-phase is for --mode lokt without --check-token");
+		return args_refuse(args,
+			"--two-phase cannot be combined with nolock, --mode broken or --check-token");
 	if (mosaic.two_phase && strlen(mosaic.name) > NAME_ROOM)
 		return args_refuse(
 			args, "--two-phase needs a --name of at most %d characters", NAME_ROOM);
 	if (!locked && plan_is_set(&plan))
 		return args_refuse(args,
-			"without a lock there is nothing to freeze, to kill for or to wait for");
+			"nolock cannot be combined with --freeze-at, --kill-at, --corrupt-at or --impatient");
 	if (wish.stage.mounts[0] && wish.stage.private)
-		return args_refuse(args, "either --mount or --private");
+		return args_refuse(args, "--mount cannot be combined with --private");
 	return CODE_OK;
 }
 
@@ -202,7 +208,8 @@ static int wish_apply(const struct args *args)
 	int code = CODE_OK;
 
 	if (args->noperands > 0)
-		return args_refuse(args, "there is nothing to do with '%s'", args->operands[0]);
+		return args_refuse(args, "unexpected argument '%s'; the mosaic takes only flags",
+			args->operands[0]);
 	for (size_t i = 0; i < sizeof(steps) / sizeof(*steps) && code == CODE_OK; i++)
 		code = steps[i](args);
 	return code;
@@ -220,14 +227,15 @@ static bool dir_choose(void)
 }
 
 static const char about[] =
-	"Many processes paint one picture, tile by tile, each under the lock\n"
-	"and using only the mount. A final check verifies that every tile appears\n"
-	"exactly once. Exit: 0 passed, 1 failed, 128+n stopped by signal n.\n\n"
-	"A scenario reports what it expected, and whether that happened.\n"
-	"The check fails without a lock. It also fails with a broken lock, unless\n"
-	"the files check the fencing token.\n\n"
-	"Keys: f freeze, u unfreeze, k kill the holder, v the picture itself,\n"
-	"h the host of each tile, p pause the drawing, ? help, q quit.\n";
+	"Many processes take turns to paint one picture. Each takes the lock, paints\n"
+	"one tile and releases the lock. At the end, the demo verifies that every tile\n"
+	"was painted exactly once. With many workers, timeouts are expected and retried.\n\n"
+	"A scenario disturbs the run, and checks that Lokt reacts as it should.\n"
+	"Verification fails without a lock. It also fails with --mode broken, unless\n"
+	"you add --check-token.\n\n"
+	"Keys: f freeze, u unfreeze, k kill the holder, v show the actual pixels,\n"
+	"h show the host of each tile, p pause the display, ? help, q quit.\n"
+	"Exit: 0 passed, 1 failed, 128+n stopped by signal n.\n";
 
 static int mosaic_main(int argc, char **argv)
 {
@@ -286,7 +294,7 @@ int demo_main(int argc, char **argv)
 		return CODE_OK;
 	}
 	if (argc > 0)
-		say("there is no demo '%s': only mosaic and playground", argv[0]);
+		say("there is no demo '%s'; choose mosaic or playground", argv[0]);
 	else
 		say("missing demo: run lokt demo mosaic, or lokt demo playground start");
 	return CODE_USAGE;

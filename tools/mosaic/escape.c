@@ -36,7 +36,7 @@ static void *escape_run(void *unused)
 	}
 	if (stdscr && !isendwin())
 		endwin();
-	say("the mount does not answer: stopped without waiting for it");
+	say("the mount does not answer, so the demo stopped without waiting for it");
 	_exit(128 + end);
 	return unused;
 }

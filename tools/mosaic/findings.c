@@ -1,8 +1,8 @@
 /* See findings.h. */
 #include "mosaic/findings.h"
 
+#include <ctype.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -12,6 +12,7 @@
 #include "base/json.h"
 #include "base/lines.h"
 #include "base/moment.h"
+#include "mosaic/amount.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/plan.h"
 #include "mosaic/run.h"
@@ -26,11 +27,11 @@ static bool finding(bool seen, const char *format, ...)
 	bool colour = output_colour(stdout);
 	va_list args;
 
-	printf("  %s%-8s%s  ",
+	printf("  %s%s%s  ",
 		!colour        ? ""
 			: seen ? "\033[32m"
 			       : "\033[1;31m",
-		seen ? "seen" : "NOT SEEN", colour ? "\033[0m" : "");
+		seen ? "passed" : "failed", colour ? "\033[0m" : "");
 	va_start(args, format);
 	vprintf(format, args);
 	va_end(args);
@@ -92,11 +93,6 @@ static struct tally tally_take(const struct run *run)
 	return tally;
 }
 
-static const char *plural(uint64_t count)
-{
-	return count == 1 ? "" : "s";
-}
-
 /* A freeze does not end the hold that there is: its tile may still come. */
 static bool freeze_print(const struct run *run, const struct tally *tally)
 {
@@ -106,18 +102,18 @@ static bool freeze_print(const struct run *run, const struct tally *tally)
 	bool all;
 
 	if (!*evidence->thawed)
-		return finding(false, "the lock is frozen, and thaws");
+		return finding(false, "The lock was not frozen and unfrozen during the run");
 	thawed_ms = moment_age_ms(evidence->thawed); /* first, because time passes */
 	duration_spell(time, moment_age_ms(evidence->frozen) - thawed_ms);
-	all = finding(true, "the lock was frozen at %u %%, %s after %s", run->hooks.frozen_at,
-		evidence->lifted ? "and somebody lifted that" : "and thawed by itself", time);
-	all &= finding(evidence->denied > 0,
-		"the audit has the denials while it was frozen: %" PRIu64, evidence->denied);
-	all &= finding(tally->frozen <= 1,
-		"the painting stopped: %" PRIu64 " tile%s came meanwhile%s", tally->frozen,
-		plural(tally->frozen), tally->frozen == 1 ? ", by the holder of that moment" : "");
-	all &= finding(tally->thawed > 0, "and went on after the thaw: %" PRIu64 " tile%s",
-		tally->thawed, plural(tally->thawed));
+	all = finding(true, "The lock was frozen at %u %%, and %s after %s", run->hooks.frozen_at,
+		evidence->lifted ? "somebody unfroze it" : "the freeze expired", time);
+	all &= finding(evidence->denied > 0, "The audit log shows %s during the freeze",
+		amount_of(evidence->denied, "denial"));
+	all &= finding(tally->frozen <= 1, "The freeze let %s through%s",
+		amount_of(tally->frozen, "tile"),
+		tally->frozen == 1 ? ", which the current holder finished" : "");
+	all &= finding(tally->thawed > 0, "The workers painted %s after the freeze",
+		amount_of(tally->thawed, "tile"));
 	return all;
 }
 
@@ -127,16 +123,17 @@ static bool kill_print(const struct run *run, const struct tally *tally, bool wh
 	bool all;
 
 	if (run->hooks.killed <= 0)
-		return finding(false, "the holder is killed");
-	all = finding(true, "the holder was killed at %u %%: pid %d", run->hooks.killed_at,
+		return finding(false, "No holder was killed");
+	all = finding(true, "The holder was killed at %u %% (pid %d)", run->hooks.killed_at,
 		(int)run->hooks.killed);
 	if (!*evidence->recovered)
-		return finding(false, "the audit has the recovery of its hold");
-	all &= finding(true, "the audit has the recovery of its hold: auto-prune, at %.12s",
+		return finding(false, "The audit log does not show that its lock was released");
+	all &= finding(true, "Its lock was released, as logged by auto-prune at %.12s",
 		evidence->recovered + strlen("2026-01-01T"));
-	all &= finding(tally->recovered > 0, "and the others went on: %" PRIu64 " tile%s",
-		tally->recovered, plural(tally->recovered));
-	all &= finding(whole, "no tile was lost, none painted twice");
+	all &= finding(tally->recovered > 0, "The other workers then painted %s",
+		amount_of(tally->recovered, "tile"));
+	all &= finding(
+		whole, whole ? "No tile was lost or painted twice" : "Tiles were lost or damaged");
 	return all;
 }
 
@@ -147,17 +144,19 @@ static bool corrupt_print(const struct run *run, const struct tally *tally, bool
 	bool all;
 
 	if (!hooks->corrupted)
-		return finding(false, "the lock service is killed and its log damaged");
-	all = finding(true, "the lock service was killed at %u %%, its log damaged: %s",
+		return finding(
+			false, "The lock service was not killed, and its log was not damaged");
+	all = finding(true, "The lock service was killed at %u %%, and %s were overwritten",
 		hooks->corrupted_at, hooks->damage);
 	if (!*corrupt)
-		return finding(false, "the audit has that: corrupt-break");
-	all &= finding(true,
-		"the audit has that: corrupt-break, at %.12s; the damaged lines are quarantined",
+		return finding(false, "The audit log does not show the damage (corrupt-break)");
+	all &= finding(true, "The damaged entries were quarantined (corrupt-break at %.12s)",
 		corrupt + strlen("2026-01-01T"));
-	all &= finding(tally->repaired > 0, "and it went on: %" PRIu64 " tile%s", tally->repaired,
-		plural(tally->repaired));
-	all &= finding(whole, "no tile was lost, and the tokens went on growing");
+	all &= finding(tally->repaired > 0, "The workers then painted %s",
+		amount_of(tally->repaired, "tile"));
+	all &= finding(whole,
+		whole ? "No tile was lost, and the fencing tokens kept increasing"
+		      : "Tiles were lost or damaged");
 	return all;
 }
 
@@ -166,11 +165,10 @@ static bool nolock_print(const struct verdict *verdict)
 	const struct fault *faults = verdict->faults;
 
 	if (!faults[INVARIANT_ONCE].count && !faults[INVARIANT_CHAIN].count)
-		return finding(false, "without the lock they get in each other's way");
-	return finding(true,
-		"without the lock it failed: %" PRIu64 " tiles painted twice, %" PRIu64
-		" lines out of the chain",
-		faults[INVARIANT_ONCE].count, faults[INVARIANT_CHAIN].count);
+		return finding(false, "Without the lock, no workers collided; try more --workers");
+	return finding(true, "Without the lock, the mosaic broke: %s, %s",
+		amount_of(faults[INVARIANT_ONCE].count, "duplicate"),
+		amount_of(faults[INVARIANT_CHAIN].count, "broken link"));
 }
 
 static bool impatient_print(const struct run *run, const struct tally *tally)
@@ -181,13 +179,12 @@ static bool impatient_print(const struct run *run, const struct tally *tally)
 
 	if (timeouts == 0)
 		return finding(false,
-			"somebody gives up: no wait took %d ms; more workers, or a longer "
-			"--chunk-delay",
+			"No wait reached %d ms; use more --workers or a longer --chunk-delay",
 			MOSAIC_IMPATIENT_MS);
-	all = finding(true, "%" PRIu64 " worker%s gave up after %d ms, %" PRIu64 " time%s", workers,
-		plural(workers), MOSAIC_IMPATIENT_MS, timeouts, plural(timeouts));
-	all &= finding(tally->patient > 0, "while the others moved: %" PRIu64 " tile%s",
-		tally->patient, plural(tally->patient));
+	all = finding(true, "%s with a %d ms limit timed out %s", amount_of(workers, "worker"),
+		MOSAIC_IMPATIENT_MS, amount_of(timeouts, "time"));
+	all &= finding(tally->patient > 0, "The other workers painted %s",
+		amount_of(tally->patient, "tile"));
 	return all;
 }
 
@@ -195,13 +192,14 @@ bool findings_print(const struct run *run, const struct verdict *verdict)
 {
 	const bool whole = verdict_broken(verdict) == 0;
 	const struct plan *plan = run->plan;
+	const char *scenario = scenario_word(plan->scenario);
 	struct tally tally = tally_take(run);
 	bool all = true;
 
 	if (plan->scenario != SCENARIO_NONE)
-		printf("Scenario %s, what was to be seen:\n", scenario_word(plan->scenario));
+		printf("%c%s scenario checks:\n", toupper(*scenario), scenario + 1);
 	else if (plan_is_set(plan))
-		puts("What was to be seen:");
+		puts("Checks:");
 	if (plan->freeze_at != PLAN_NEVER)
 		all &= freeze_print(run, &tally);
 	if (plan->kill_at != PLAN_NEVER)
@@ -212,11 +210,12 @@ bool findings_print(const struct run *run, const struct verdict *verdict)
 		all &= impatient_print(run, &tally);
 	if (plan->scenario == SCENARIO_HAPPY)
 		all &= finding(run->watch.evidence.renewals > 0,
-			"the audit has the renewals of the holders: %" PRIu64,
-			run->watch.evidence.renewals);
+			"The audit log shows %s by the holders",
+			amount_of(run->watch.evidence.renewals, "renewal"));
 	if (plan->scenario == SCENARIO_NOLOCK)
 		all &= nolock_print(verdict);
 	else if (plan->scenario != SCENARIO_NONE)
-		all &= finding(whole, "every tile is there, once");
+		all &= finding(whole,
+			whole ? "Every tile was painted exactly once" : "The mosaic is not intact");
 	return all;
 }

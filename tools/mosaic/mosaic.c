@@ -207,16 +207,17 @@ int mosaic_create(const struct mosaic *mosaic)
 		: mosaic_open(mosaic->dir, MOSAIC_STATE, O_RDWR | O_CREAT);
 
 	if (fd < 0 && errno == EPERM)
-		say("%s is another user's, or its files are: choose one of yours with --dir",
+		say("%s is another user's directory, or has files that are not yours; choose one of yours with --dir",
 			mosaic->dir);
 	else if (fd < 0)
-		say("%s: %s", mosaic->dir, strerror(errno));
+		say("cannot write the mosaic in %s: %s", mosaic->dir, strerror(errno));
 	if (fd < 0)
 		return -1;
 	if (!lock_take(fd)) {
-		say("another mosaic is being painted in %s", mosaic->dir);
+		say("another mosaic is being painted in %s; wait for it, or choose another --dir",
+			mosaic->dir);
 	} else if (files_make(mosaic) < 0 || state_write(mosaic, fd) < 0) {
-		say("%s: %s", mosaic->dir, strerror(errno));
+		say("cannot write the mosaic in %s: %s", mosaic->dir, strerror(errno));
 	} else {
 		return fd;
 	}
@@ -262,13 +263,14 @@ int mosaic_load(struct mosaic *mosaic, const char *dir)
 	snprintf(path, sizeof(path), "%.4000s/" MOSAIC_STATE, dir);
 	text = json_slurp(path);
 	if (!text) {
-		say("there is no mosaic in %s: %s: %s", dir, MOSAIC_STATE, strerror(errno));
+		say("there is no mosaic in %s: cannot read %s: %s", dir, MOSAIC_STATE,
+			strerror(errno));
 		return -1;
 	}
 	sound = state_read(mosaic, text);
 	free(text);
 	if (!sound) {
-		say("%s does not say what is to be painted: it is damaged", path);
+		say("cannot verify the mosaic, because its settings in %s are damaged", path);
 		return -1;
 	}
 	mosaic->places = order_lay(mosaic->order, mosaic->gx, mosaic->gy);

@@ -50,7 +50,7 @@ static int play_private(struct mosaic *mosaic, const struct plan *plan, bool *se
 		return CODE_ERROR;
 	snprintf(root, sizeof(root), "%s", mosaic->hosts.all[0].mount.root);
 	text_clean(root);
-	printf("A lock service of the demo's own serves at %s\n", root);
+	printf("The demo's own lock service is mounted at %s\n", root);
 	code = run_mosaic(mosaic, plan, &private, seen);
 	fflush(stdout);
 	private_stop(&private);
@@ -67,8 +67,7 @@ static int play_one(
 	if (found < 0)
 		return CODE_ERROR;
 	if (plan->corrupt_at != PLAN_NEVER && found != ENOENT) {
-		say("the log of a lock service that others may use is not to be damaged: add "
-		    "--private");
+		say("this scenario damages the log, so it needs its own lock service; add --private");
 		return CODE_USAGE;
 	}
 	keep = mosaic_create(mosaic);
@@ -121,9 +120,9 @@ static int play_all(struct mosaic *mosaic, const struct plan *plan, const struct
 	putchar('\n');
 	for (scenario = SCENARIO_HAPPY; scenario < SCENARIO_ALL; scenario++) {
 		printf("%-8s %s\n", scenario_word(scenario),
-			!fits[scenario]          ? "not played: that takes --private"
-				: seen[scenario] ? "as it should be"
-						 : "NOT as it should be");
+			!fits[scenario]          ? "skipped (needs --private)"
+				: seen[scenario] ? "passed"
+						 : "failed");
 		all &= seen[scenario] || !fits[scenario];
 	}
 	return all ? CODE_OK : CODE_ERROR;
@@ -137,7 +136,7 @@ int play(struct mosaic *mosaic, struct plan *plan, const struct stage *stage)
 	closefrom(STDERR_FILENO + 1); /* one of them may be the very lock: see EDEADLK */
 	mosaic->places = order_lay(mosaic->order, mosaic->gx, mosaic->gy);
 	if (!mosaic->places) {
-		say("%s", strerror(ENOMEM));
+		say("cannot lay out the tiles: %s", strerror(ENOMEM));
 		return CODE_ERROR;
 	}
 	escape_start();

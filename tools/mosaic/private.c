@@ -102,7 +102,7 @@ static void private_explain(const struct private *private)
 
 	snprintf(path, sizeof(path), "%.4000s/" MESSAGES, private->dir);
 	line = file_last_line(path, text, sizeof(text));
-	say("no lock service could be started in %s: %s", private->dir,
+	say("cannot start a lock service in %s: %s", private->dir,
 		*line ? line : "loktfs gave no reason");
 	unlink(path);
 }

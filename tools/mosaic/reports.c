@@ -29,13 +29,11 @@ void report_write(int fd, enum report report, uint64_t number)
 const char *report_reason(int err)
 {
 	switch (err) {
-	case EIO:
-		return "the lock service cannot write its log, so it grants nothing: is the disk "
-		       "full?";
+	case EIO: return "the lock service cannot write its log; check whether the disk is full";
 	case ENOTCONN:
 	case ECONNABORTED:
 	case ESHUTDOWN: return "the lock service is gone";
-	case ENOLCK: return "a limit of the lock service is reached";
+	case ENOLCK: return "the lock service has reached one of its limits; use fewer --workers";
 	default: return strerror(err);
 	}
 }

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/duration.h"
+#include "mosaic/amount.h"
 #include "mosaic/findings.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/plan.h"
@@ -78,8 +79,9 @@ static bool run_open(struct run *run, struct ears *ears)
 	if (err == 0)
 		err = crew_start(&run->crew, mosaic);
 	if (err)
-		say("cannot start: %s",
-			err == EAGAIN ? "no more processes may be started" : strerror(err));
+		say("cannot start the workers: %s",
+			err == EAGAIN ? "the limit on processes is reached; use fewer --workers"
+				      : strerror(err));
 	return err == 0;
 }
 
@@ -219,9 +221,10 @@ static int run_verdict(const struct run *run, bool *seen)
 	int code = CODE_ERROR;
 
 	if (run->crew.failed && run->reports.error)
-		say("%zu workers gave up: %s", run->crew.failed, report_reason(run->reports.error));
+		say("%s gave up: %s", amount_of(run->crew.failed, "worker"),
+			report_reason(run->reports.error));
 	else if (run->crew.alive == 0 && run->board.done < run->board.total)
-		say("no worker is left");
+		say("no worker is left, so the picture cannot be finished");
 	fflush(stdout);
 	if (verify_mosaic(run->mosaic->dir, &verdict) < 0)
 		return CODE_ERROR;

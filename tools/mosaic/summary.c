@@ -9,6 +9,7 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "base/moment.h"
+#include "mosaic/amount.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/run.h"
 #include "base/output.h"
@@ -58,23 +59,25 @@ void summary_write(const struct run *run)
 static void mishaps_print(const struct run *run)
 {
 	const uint64_t *counts = run->reports.counts;
+	const uint64_t timeouts = counts[REPORT_TIMEOUT] + counts[REPORT_IMPATIENT];
 	const struct {
 		uint64_t count;
-		const char *word;
-	} all[] = {{counts[REPORT_TIMEOUT] + counts[REPORT_IMPATIENT], "timed out"},
-		{run->crew.killed, "killed"}, {counts[REPORT_LOST], "lost"},
-		{counts[REPORT_FENCED], "refused for an old token"},
-		{counts[REPORT_RECOVERED], "recovered"}};
-	const char *comma = "";
+		const char *noun, *rest;
+	} all[] = {
+		{run->crew.killed, "worker", "killed"},
+		{counts[REPORT_LOST], "tile", "discarded because the lock was lost"},
+		{counts[REPORT_FENCED], "write", "refused for an old fencing token"},
+		{counts[REPORT_RECOVERED], "tile",
+			"repainted after a worker died or lost the lock"},
+	};
 
-	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++) {
-		if (!all[i].count)
-			continue;
-		printf("%s%" PRIu64 " %s", comma, all[i].count, all[i].word);
-		comma = ", ";
-	}
-	if (*comma)
-		putchar('\n');
+	if (timeouts)
+		printf("%s timed out and %s retried, which is expected.\n",
+			amount_of(timeouts, "wait"), timeouts == 1 ? "was" : "were");
+	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++)
+		if (all[i].count)
+			printf("%s %s %s.\n", amount_of(all[i].count, all[i].noun),
+				all[i].count == 1 ? "was" : "were", all[i].rest);
 }
 
 /* Prints the length of the log, and the last hash of its chain. */
@@ -84,31 +87,31 @@ static void log_print(const struct run *run)
 	const cJSON *log = json_object(status, "log");
 
 	if (log)
-		printf("The audit log has %" PRId64 " chained events, to %.12s\n",
-			json_int(log, "seq", 0), json_text(log, "h"));
+		printf("The audit log has %s (last hash %.12s).\n",
+			amount_of((uint64_t)json_int(log, "seq", 0), "event"), json_text(log, "h"));
 	cJSON_Delete(status);
 }
 
 void summary_print(const struct run *run)
 {
 	const int64_t took_ms = monotonic_ms() - run->start_ms;
-	const uint64_t workers = run->mosaic->workers;
 	char took[DURATION_TEXT];
 
 	duration_spell(took, took_ms);
-	printf("%" PRIu64 " of %" PRIu64 " tiles by %" PRIu64 " worker%s in %s%s", run->board.done,
-		run->board.total, workers, workers == 1 ? "" : "s", took,
-		run->stopped ? "; stopped" : "");
-	if (mosaic_locked(run->mosaic))
-		printf("; wait p50 %.0f ms, p95 %.0f ms\n", wait_ms(run, 50), wait_ms(run, 95));
-	else
-		puts("; NO LOCK");
+	printf("%" PRIu64 " of %" PRIu64 " tiles painted by %s in %s%s%s.\n", run->board.done,
+		run->board.total, amount_of(run->mosaic->workers, "worker"), took,
+		mosaic_locked(run->mosaic) ? "" : ", without a lock",
+		run->stopped ? ", then stopped" : "");
 	for (size_t i = 0; i < run->mosaic->hosts.count; i++)
-		printf("Host %s painted %" PRIu64 "\n", run->mosaic->hosts.all[i].name,
-			run->board.by_host[i]);
+		printf("Host %s painted %s.\n", run->mosaic->hosts.all[i].name,
+			amount_of(run->board.by_host[i], "tile"));
+	if (mosaic_locked(run->mosaic))
+		printf("The median wait for the lock was %s, and 95 %% were within %s.\n",
+			amount_waited(reports_percentile(&run->reports, 50)),
+			amount_waited(reports_percentile(&run->reports, 95)));
 	mishaps_print(run);
 	if (run->frames)
-		printf("%.1f frames a second, the longest pause %u ms\n",
+		printf("The display drew %.1f frames a second, at most %u ms apart.\n",
 			run->frames * 1000.0 / (double)took_ms, run->slowest_ms);
 	log_print(run);
 }

@@ -4,13 +4,14 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <sys/ioctl.h>
-#include <unistd.h>
 
 #include "base/output.h"
+#include "base/str.h"
+#include "mosaic/amount.h"
 
-#define RED "\033[41m"
-#define WHITE "\033[47;107m" /* brighter where there is a brighter one */
+#define BAND 80 /* the most columns of a band */
+#define RED "\033[1;97;41m"
+#define GREEN "\033[1;97;42m"
 #define PLAIN "\033[0m"
 
 static const char *const failures[INVARIANTS] = {
@@ -50,34 +51,18 @@ unsigned verdict_broken(const struct verdict *verdict)
 	return broken;
 }
 
-/* FAILED, to be seen from across the room: white letters on a red ground, of spaces alone, so that
- * it needs no font. 60 columns, 30 where there are fewer, nothing where there are fewer still. */
-static void banner_print(void)
+/* Prints the verdict's line. On a terminal it is the middle of a coloured band, three lines high, which nobody overlooks. */
+static void band_print(const char *colour, const char *text)
 {
-	static const char *const rows[] = {
-		"                            ",
-		"####  ##  # #    #### ###   ",
-		"#    #  # # #    #    #  #  ",
-		"###  #### # #    ###  #  #  ",
-		"#    #  # # #    #    #  #  ",
-		"#    #  # # #### #### ###   ",
-		"                            ",
-	};
-	struct winsize size = {0};
-	unsigned columns =
-		ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col ? size.ws_col : 80;
-	int wide = columns >= 60 ? 2 : columns >= 30 ? 1 : 0;
+	const int wide = output_width() < BAND ? (int)output_width() : BAND;
 
-	putchar('\n');
-	for (size_t row = 0; row < sizeof(rows) / sizeof(rows[0]) && wide; row++) {
-		char last = ' ';
-
-		printf(RED "%*s", 2 * wide, "");
-		for (const char *at = rows[row]; *at; last = *at++)
-			printf("%s%*s", *at == last ? "" : *at == '#' ? WHITE : RED, wide, "");
-		puts(PLAIN);
+	if (!output_colour(stdout)) {
+		puts(text);
+		return;
 	}
-	putchar('\n');
+	printf("%s%*s" PLAIN "\n", colour, wide, "");
+	printf("%s %-*s" PLAIN "\n", colour, wide - 1, text);
+	printf("%s%*s" PLAIN "\n", colour, wide, "");
 }
 
 static void faults_print(const struct verdict *verdict, bool colour)
@@ -90,7 +75,7 @@ static void faults_print(const struct verdict *verdict, bool colour)
 		printf("  %s%-32s%s  %s", colour ? "\033[31m" : "", failures[i],
 			colour ? PLAIN : "", fault->first);
 		if (fault->count > 1)
-			printf(" (and %" PRIu64 " more)", fault->count - 1);
+			printf(" (and %s more)", amount_text(fault->count - 1));
 		putchar('\n');
 	}
 }
@@ -99,18 +84,14 @@ static void failure_print(const struct verdict *verdict, bool colour)
 {
 	unsigned holds = INVARIANTS - verdict_broken(verdict);
 
-	if (colour)
-		banner_print();
-	printf("%sFAILED%s\n", colour ? "\033[1;31m" : "", colour ? PLAIN : "");
+	band_print(RED, "FAILED");
 	if (verdict->tile != VERDICT_NO_TILE)
 		printf("first offending tile: %" PRIu64 "\n", verdict->tile);
 	else
-		printf("first offending tile: none; all %" PRIu64 " are right, but not the rest\n",
-			verdict->total);
+		puts("first offending tile: none, because the damage is outside the tiles");
 	faults_print(verdict, colour);
 	if (holds)
-		printf("  %sother checks that pass: %u%s\n", colour ? "\033[2m" : "", holds,
-			colour ? PLAIN : "");
+		printf("  %s passed.\n", amount_of(holds, "other check"));
 }
 
 void verdict_print(const struct verdict *verdict)
@@ -121,7 +102,8 @@ void verdict_print(const struct verdict *verdict)
 		failure_print(verdict, colour);
 		return;
 	}
-	printf("%sVERIFIED%s  %" PRIu64 " tiles, each once%s; the chain holds, to %.12s\n",
-		colour ? "\033[1;97;42m " : "", colour ? " " PLAIN : "", verdict->total,
-		verdict->ordered ? " and in order" : "", verdict->h);
+	band_print(GREEN,
+		str("VERIFIED  %" PRIu64 " tiles, each once%s; hash chain intact", verdict->total,
+			verdict->ordered ? " and in order" : ""));
+	printf("The last hash of the ledger is %.12s.\n", verdict->h);
 }

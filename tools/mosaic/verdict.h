@@ -50,8 +50,8 @@ void verdict_break(struct verdict *verdict, enum invariant invariant, uint64_t t
 /* How many invariants are broken. */
 unsigned verdict_broken(const struct verdict *verdict);
 
-/* Prints VERIFIED, or FAILED (so that nobody overlooks it, on a terminal), the first offending
- * tile, and every broken invariant. */
+/* Prints VERIFIED, or FAILED with the first offending tile and every broken invariant. On a terminal the word stands in a
+ * green or red band. The playground reads the line with VERIFIED, and the one with the first offending tile. */
 void verdict_print(const struct verdict *verdict);
 
 #endif

@@ -34,10 +34,10 @@ static void chain_judge(struct verify *verify, const char *line, size_t len, uin
 
 	if (!seal_check(line, len, prev, h))
 		verdict_break(verify->verdict, INVARIANT_CHAIN, tile,
-			"line %" PRIu64 ": h is not the hash of the line", verify->lines);
+			"Line %" PRIu64 " does not match its hash", verify->lines);
 	else if (strcmp(prev, verify->verdict->h) != 0)
 		verdict_break(verify->verdict, INVARIANT_CHAIN, tile,
-			"line %" PRIu64 ": prev is not the h of the line before", verify->lines);
+			"Line %" PRIu64 " does not link to the line before", verify->lines);
 	memcpy(verify->verdict->h, h, sizeof(h));
 }
 
@@ -48,14 +48,15 @@ static void tile_judge(struct verify *verify, const struct ledger_entry *entry)
 
 	if (entry->i >= verify->total) {
 		verdict_break(verify->verdict, INVARIANT_TILE, entry->i,
-			"line %" PRIu64 ": there is no tile %" PRIu64, verify->lines, entry->i);
+			"Line %" PRIu64 " has tile %" PRIu64 ", which is outside the grid",
+			verify->lines, entry->i);
 		return;
 	}
 	colour_of(want, mosaic, entry->i);
 	if (entry->y * mosaic->gx + entry->x != mosaic->places[entry->i] ||
 		memcmp(entry->rgb, want, sizeof(want)) != 0)
 		verdict_break(verify->verdict, INVARIANT_TILE, entry->i,
-			"line %" PRIu64 ": tile %" PRIu64 " has another place or colour",
+			"Line %" PRIu64 ": tile %" PRIu64 " has the wrong place or colour",
 			verify->lines, entry->i);
 }
 
@@ -63,12 +64,12 @@ static void index_judge(struct verify *verify, uint64_t i)
 {
 	if (verify->verdict->ordered && i < verify->next)
 		verdict_break(verify->verdict, INVARIANT_ORDER, i,
-			"line %" PRIu64 ": tile %" PRIu64 " comes after tile %" PRIu64,
+			"Line %" PRIu64 ": tile %" PRIu64 " comes after tile %" PRIu64,
 			verify->lines, i, verify->next - 1);
 	verify->next = i + 1;
 	if (i < verify->total && verify->line_of[i])
 		verdict_break(verify->verdict, INVARIANT_ONCE, i,
-			"tile %" PRIu64 " is in line %" PRIu64 " and again in line %" PRIu64, i,
+			"Tile %" PRIu64 " is in lines %" PRIu64 " and %" PRIu64, i,
 			verify->line_of[i], verify->lines);
 	else if (i < verify->total)
 		verify->line_of[i] = verify->lines;
@@ -81,7 +82,7 @@ static void token_judge(struct verify *verify, const struct ledger_entry *entry)
 
 	if (locked ? entry->token <= verify->token : entry->token > 0)
 		verdict_break(verify->verdict, INVARIANT_TOKEN, entry->i,
-			"line %" PRIu64 ": token %" PRIu64 " comes after token %" PRIu64,
+			"Line %" PRIu64 ": token %" PRIu64 " comes after token %" PRIu64,
 			verify->lines, entry->token, verify->token);
 	else
 		verify->token = entry->token;
@@ -106,7 +107,7 @@ static void ledger_judge(struct verify *verify)
 		chain_judge(verify, line, len, parsed ? entry.i : VERDICT_NO_TILE);
 		if (!parsed) {
 			verdict_break(verify->verdict, INVARIANT_PARSE, VERDICT_NO_TILE,
-				"line %" PRIu64 " is not a ledger's", verify->lines);
+				"Line %" PRIu64 " is not a valid ledger entry", verify->lines);
 			continue;
 		}
 		index_judge(verify, entry.i);
@@ -115,7 +116,7 @@ static void ledger_judge(struct verify *verify)
 	}
 	if (lines_left(&lines))
 		verdict_break(verify->verdict, INVARIANT_PARSE, VERDICT_NO_TILE,
-			"line %" PRIu64 " is cut off", verify->lines + 1);
+			"Line %" PRIu64 " is cut off", verify->lines + 1);
 	lines_finish(&lines);
 	if (fd >= 0)
 		close(fd);
@@ -131,14 +132,15 @@ static void whole_judge(struct verify *verify)
 		close(fd);
 	if (verify->lines != verify->total)
 		verdict_break(verify->verdict, INVARIANT_COUNT, VERDICT_NO_TILE,
-			"%" PRIu64 " lines for %" PRIu64 " tiles", verify->lines, verify->total);
+			"The ledger has %" PRIu64 " instead of %" PRIu64, verify->lines,
+			verify->total);
 	for (uint64_t i = 0; i < verify->total; i++)
 		if (!verify->line_of[i])
 			verdict_break(verify->verdict, INVARIANT_GAPS, i,
-				"tile %" PRIu64 " is not there", i);
+				"Tile %" PRIu64 " is not in the ledger", i);
 	if (next != verify->total)
 		verdict_break(verify->verdict, INVARIANT_NEXT,
-			next < verify->total ? next : VERDICT_NO_TILE, "it does not say %" PRIu64,
+			next < verify->total ? next : VERDICT_NO_TILE, "It should contain %" PRIu64,
 			verify->total);
 }
 
@@ -175,11 +177,12 @@ static void picture_judge(struct verify *verify)
 		bytes = mmap(NULL, size, PROT_READ, MAP_PRIVATE, fd, 0);
 	if (bytes == MAP_FAILED || memcmp(bytes, header, (size_t)len) != 0)
 		verdict_break(verify->verdict, INVARIANT_PICTURE, 0,
-			"it is not one of %" PRIu64 " by %" PRIu64 " pixels", wide, high);
+			MOSAIC_PICTURE " is not a picture of %" PRIu64 "x%" PRIu64 " pixels", wide,
+			high);
 	for (uint64_t i = 0; i < verify->total && bytes != MAP_FAILED; i++)
 		if (!tile_is_whole(mosaic, bytes + len, i))
 			verdict_break(verify->verdict, INVARIANT_PICTURE, i,
-				"tile %" PRIu64 " is not all of its colour", i);
+				"Tile %" PRIu64 " has wrong pixels", i);
 	if (bytes != MAP_FAILED)
 		munmap(bytes, size);
 	if (fd >= 0)
@@ -217,7 +220,7 @@ int verify_print(const char *dir)
 	struct verdict verdict;
 
 	if (mosaic_is_busy(dir)) {
-		say("%s is still being painted: verify it when that is done", dir);
+		say("%s is still being painted; verify it when the run has ended", dir);
 		return CODE_ERROR;
 	}
 	if (verify_mosaic(dir, &verdict) < 0)

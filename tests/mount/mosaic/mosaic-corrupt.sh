@@ -27,10 +27,10 @@ rm "$dir/mount/freezes/mosaic"
 wait $run
 rc=$?
 same "it ends well: $(<"$T/out")" 0 $rc
-check "said" grep -Eq '^  seen +the lock service was killed at [5-9][0-9] %' "$T/out"
-check "corrupt-break" grep -q '^  seen  .*corrupt-break' "$T/out"
+check "said" grep -Eq '^  passed +The lock service was killed at [5-9][0-9] %' "$T/out"
+check "corrupt-break" grep -q '^  passed  .*corrupt-break' "$T/out"
 check "verified" grep -q '^VERIFIED  96 tiles' "$T/out"
-refute "all was seen" grep -q 'NOT SEEN' "$T/out"
+refute "all was seen" grep -q '^  failed' "$T/out"
 check "tokens jump over what may have been lost" jq -es 'map(.token) | . == (sort | unique) and
 	([.[1:], .[:-1]] | transpose | any(.[0] - .[1] > 1000))' "$dir/mosaic.ledger.jsonl"
 refute "nothing is left" [ -e "$dir/mount.state" ]

@@ -138,7 +138,7 @@ rc=$?
 same "it completes: $(<"$T/out")" 0 $rc
 check "it is what it should be" grep -q '^VERIFIED' "$T/out"
 each_once crash 40
-check "killed" grep -q '12 killed' "$T/out"
+check "killed" grep -q '12 workers were killed' "$T/out"
 check "others took over" reported crash recovered 1
 check "who slept did not commit" reported crash lost 1
 wait_until 5 no_lock || fail "left: $(jq -c .locks "$M/status.json")"

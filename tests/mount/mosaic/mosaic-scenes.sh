@@ -36,7 +36,7 @@ stage() {
 
 # number NAME PATTERN: \1 of the last line of what it said that matches.
 number() {
-	sed -nE "s/$2/\1/p" "$T/$1.out" | tail -n 1
+	sed -nE "s/$2/\1/p" "$T/$1.out" | tail -n 1 | tr -d ,
 }
 
 # verdict NAME PATTERN…: each is in what it said.
@@ -100,8 +100,8 @@ stage happy --grid 12x6 --workers 6 --scenario happy
 sees '^ .* happy .*12x6'
 rm "$M/freezes/happy"
 curtain happy 0
-verdict happy '^ ?VERIFIED +72 tiles' '^Scenario happy' \
-	"^  seen  .* renewals .*: $(logged happy '.event == "renew"')\$"
+verdict happy '^ ?VERIFIED +72 tiles' '^Happy scenario checks' \
+	"^  passed  .* shows $(logged happy '.event == "renew"') renewals"
 
 # ---- freeze ----
 stage freeze --grid 12x6 --workers 6 --scenario freeze --freeze-for 5s
@@ -109,11 +109,11 @@ sees 'FROZEN.*[0-5]\.[0-9] s'
 curtain freeze 0
 same "the owner of the freeze" "$me" "$(events '.name == "freeze" and .event == "freeze"' | jq -r .owner)"
 when=(--arg from "$(moment freeze '.event == "freeze"')" --arg to "$(moment freeze '.event == "thaw"')")
-verdict freeze '^ ?VERIFIED +72 tiles' '^  seen  .* frozen at [3-9][0-9] %, and thawed by itself after [5-9]' \
-	"^  seen  .* stopped: $(painted freeze '.ts > $from and .ts < $to' "${when[@]}") tile" \
-	"^  seen  .* after the thaw: $(painted freeze '.ts >= $to' "${when[@]}") tile"
+verdict freeze '^ ?VERIFIED +72 tiles' '^  passed  .* frozen at [3-9][0-9] %, and the freeze expired after [5-9]' \
+	"^  passed  The freeze let $(painted freeze '.ts > $from and .ts < $to' "${when[@]}") tile" \
+	"^  passed  .* painted $(painted freeze '.ts >= $to' "${when[@]}") tiles? after the freeze"
 within "tiles while it was frozen" 0 1 "$(painted freeze '.ts > $from and .ts < $to' "${when[@]}")"
-denied=$(number freeze '^  seen  .* denials .*: ([0-9]+)$')
+denied=$(number freeze '^  passed  .* shows ([0-9,]+) denials? .*')
 wait_until 5 logged_so_many freeze '.event == "deny" and .reason == "frozen"' "$denied" ||
 	fail "not so many were denied"
 same "denied while it was frozen" "" "$(events '.name == "freeze" and .reason == "frozen"
@@ -124,23 +124,23 @@ stage crash --grid 12x6 --workers 6 --scenario crash
 curtain crash 0
 victim=$(events '.event == "auto-prune" and .name == "crash"' | jq .pid)
 pruned=$(moment crash '.event == "auto-prune"')
-verdict crash '^ ?VERIFIED +72 tiles' "^  seen  .* killed at [6-9][0-9] %: pid $victim\$" \
-	"^  seen  .* auto-prune, at ${pruned:11:12}\$" \
-	"^  seen  .* went on: $(painted crash '.ts >= $pruned' --arg pruned "$pruned") tile" \
-	'^  seen  .*no tile was lost' '1 killed'
+verdict crash '^ ?VERIFIED +72 tiles' "^  passed  .* killed at [6-9][0-9] % \\(pid $victim\\)\$" \
+	"^  passed  .* auto-prune at ${pruned:11:12}\$" \
+	"^  passed  .* then painted $(painted crash '.ts >= $pruned' --arg pruned "$pruned") tile" \
+	'^  passed  No tile was lost' '1 worker was killed'
 
 # ---- timeout ----
 stage timeout --grid 16x6 --workers 24 --timeout 1m --scenario timeout --impatient 20%
 curtain timeout 0
-verdict timeout '^ ?VERIFIED +96 tiles' '^  seen  .* 5 workers gave up' '^  seen  .* others moved: [1-9]'
-gave_up=$(number timeout '^  seen  .* gave up after 100 ms, ([0-9]+) times$')
+verdict timeout '^ ?VERIFIED +96 tiles' '^  passed  5 workers with a 100 ms limit timed out' '^  passed  The other workers painted [1-9]'
+gave_up=$(number timeout '^  passed  .* 100 ms limit timed out ([0-9,]+) times$')
 wait_until 5 logged_so_many timeout '.event == "deny" and .reason == "timeout"' "$gave_up" ||
 	fail "$gave_up timeouts are not what the log has: $(logged timeout '.reason == "timeout"')"
 
 # ---- nolock ----
 stage nolock --grid 24x12 --workers 40 --tile-delay 500ms --scenario nolock
 curtain nolock 1
-verdict nolock FAILED '^first offending tile: [0-9]+' 'hash chain' '^  seen  .*it failed'
+verdict nolock FAILED '^first offending tile: [0-9]+' 'hash chain' '^  passed  .*the mosaic broke'
 same "it has no lock" "" "$(events '.name == "nolock"')"
 
 # ---- keys ----
@@ -157,7 +157,7 @@ wait_until 10 begun keys $(($(tiles keys) + 1)) || fail "it does not go on"
 press k
 wait_until 10 happened '.event == "auto-prune" and .name == "keys"' || fail "nobody dies: $(screen)"
 curtain keys 0
-verdict keys '^ ?VERIFIED +60 tiles' '1 killed'
+verdict keys '^ ?VERIFIED +60 tiles' '1 worker was killed'
 
 stage quit --grid 64x36 --workers 8
 wait_until 10 begun quit 5 || fail "it does not begin: $(screen)"
@@ -167,19 +167,19 @@ refute "no proof of what is not done" grep -Eq 'VERIFIED|FAILED' "$T/quit.out"
 
 # ---- a verdict can say no ----
 over late 1
-verdict late VERIFIED '^  NOT SEEN  the holder is killed$'
+verdict late VERIFIED '^  failed  No holder was killed$'
 same "nobody was killed" 0 "$(logged late '.event == "auto-prune"')"
 over endless 1
-verdict endless VERIFIED '^  NOT SEEN  .*renewals'
+verdict endless VERIFIED '^  failed  .*renewals'
 over alone 1
-verdict alone VERIFIED '^  NOT SEEN  without the lock'
+verdict alone VERIFIED '^  failed  Without the lock'
 over last 1
-verdict last FAILED '^  seen  .*killed' '^  seen  .*recovery' '^  NOT SEEN  .*went on: 0 tiles' '^  NOT SEEN  .*lost'
+verdict last FAILED '^  passed  .*killed' '^  passed  .*lock was released' '^  failed  .*then painted 0 tiles' '^  failed  .*lost'
 
 # Nobody waits for long, so nobody gives up.
 play brief --grid 4x4 --workers 1 --impatient 100% --scenario timeout
 over brief 1
-verdict brief VERIFIED '^  NOT SEEN  somebody gives up: no wait took 100 ms'
+verdict brief VERIFIED '^  failed  No wait reached 100 ms'
 
 # Somebody lifts each freeze at once. (A worker may still run into it, and be seen to.)
 echo lifted-0 >"$T/lift"
@@ -199,19 +199,19 @@ done
 rm "$T/lift"
 wait $lifter
 same "frozen for nobody" 1 $code
-verdict $lifted VERIFIED '^  NOT SEEN  .*denials .*: 0$'
+verdict $lifted VERIFIED '^  failed  .* 0 denials'
 
 # ---- hooks without a scenario ----
 over hooks 0
-verdict hooks '^  seen  .* frozen at [3-9]' '^  seen  .* killed at [6-9]' '^  seen  .* 3 workers gave up'
-refute "all was seen" grep -q 'NOT SEEN' "$T/hooks.out"
-refute "no scenario" grep -q Scenario "$T/hooks.out"
+verdict hooks '^  passed  .* frozen at [3-9]' '^  passed  .* killed at [6-9]' '^  passed  3 workers with a 100 ms limit timed out'
+refute "all was seen" grep -q '^  failed' "$T/hooks.out"
+refute "no scenario" grep -qi scenario "$T/hooks.out"
 
 # ---- all of them ----
 over all 0
 same "in turn" "happy freeze crash timeout nolock" "$(sed -n 's/^== //p' "$T/all.out" | xargs)"
-same "each as it should be" 5 "$(grep -Ec '^[a-z]+ +as it should be$' "$T/all.out")"
-verdict all '^corrupt +not played: .*--private'
+same "each as it should be" 5 "$(grep -Ec '^[a-z]+ +passed$' "$T/all.out")"
+verdict all '^corrupt +skipped .*--private'
 same "one FAILED, where it had to" "4 1" \
 	"$(grep -c '^VERIFIED' "$T/all.out") $(grep -c '^FAILED' "$T/all.out")"
 refute "no control bytes" grep -q '[[:cntrl:]]' <(tr -d '\n' <"$T/all.out")

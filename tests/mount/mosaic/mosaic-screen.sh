@@ -97,7 +97,7 @@ sees 'q quit'
 same "one picture" 1 "$(screen | grep -c 'm1 .*hilbert')"
 press q
 ended 130
-sees 'tiles by 4 workers'
+sees 'tiles painted by 4 workers'
 sees stopped
 left m1
 check "it was drawn" jq -e -s '[.[].frames] | max > 10' "$T/m1/mosaic.stats.jsonl"

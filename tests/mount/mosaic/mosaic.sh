@@ -80,7 +80,7 @@ refute "another seed" cmp -s "$T/small/mosaic.ppm" "$T/again/mosaic.ppm"
 mosaic nolock --mode nolock --grid 16x16 --workers 64 --chunk-delay 1ms --chunk-size 16 >"$T/out"
 same "nolock" 1 $?
 check "FAILED" grep -q FAILED "$T/out"
-check "the first offence" grep -q 'the hash chain is broken  *line [0-9]*: prev is not' "$T/out"
+check "the first offence" grep -q 'the hash chain is broken  *Line [0-9]* does not link' "$T/out"
 
 # ---- 512 workers on 64x36 ----
 # (A slow machine would do nothing but handle their timeouts.)
@@ -110,8 +110,8 @@ wait_until 10 begun chaos $((before + 5)) || fail "it does not go on after the f
 wait $run
 code=$?
 same "it completes: $(<"$T/out")" 0 $code
-check "killed" grep -q '5 killed' "$T/out"
-check "somebody took a tile over" grep -Eq '[1-9][0-9]* recovered' "$T/out"
+check "killed" grep -q '5 workers were killed' "$T/out"
+check "somebody took a tile over" grep -Eq '[1-9][0-9]* tiles? (was|were) repainted' "$T/out"
 
 # ---- a worker sleeps past its TTL over a tile half painted: it must not commit ----
 # (Frozen as above.) The signal may reach a worker that has just finished its tile. The next holder is then stopped.
@@ -134,7 +134,7 @@ rm "$M/freezes/stopped"
 wait $run
 code=$?
 same "it completes: $(<"$T/out")" 0 $code
-check "who slept did not commit" grep -Eq '[1-9][0-9]* lost' "$T/out"
+check "who slept did not commit" grep -Eq '[1-9][0-9]* tiles? (was|were) discarded' "$T/out"
 check "renewed" happened '.event == "renew"'
 
 # ---- no worker left: it fails ----

@@ -8,7 +8,6 @@
 #define BELOW_WIDE 80  /* columns of figures below a picture that is narrower */
 #define BELOW_MOST 132 /* and below one that is wider */
 #define BELOW_HIGH 14
-#define PLENTY 1000000 /* lines of a terminal that scrolls */
 
 /* How many cells a picture takes that is shown as so many. */
 static void cells_count(struct layout *layout)
@@ -132,13 +131,14 @@ void layout_find(
 	layout->keys.wide = columns - layout->keys.x;
 }
 
-void layout_picture(struct layout *layout, uint64_t gx, uint64_t gy, int columns, bool halves)
+void layout_picture(
+	struct layout *layout, uint64_t gx, uint64_t gy, int columns, int rows, bool halves)
 {
 	*layout = (struct layout){.gx = gx, .gy = gy};
 	for (int cells = CELLS_TWO; cells <= CELLS_ONE; cells++)
 		if ((cells == CELLS_TWO || !halves) &&
-			cells_fit(layout, (enum cells)cells, columns, PLENTY))
+			cells_fit(layout, (enum cells)cells, columns, rows))
 			return;
-	if (!halves || !cells_fit(layout, CELLS_HALF, columns, PLENTY))
-		cells_shrink(layout, halves, columns, PLENTY / 2);
+	if (!halves || !cells_fit(layout, CELLS_HALF, columns, rows))
+		cells_shrink(layout, halves, columns, rows);
 }

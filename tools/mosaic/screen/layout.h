@@ -31,7 +31,8 @@ struct layout {
 void layout_find(
 	struct layout *layout, uint64_t gx, uint64_t gy, int columns, int rows, bool halves);
 
-/* The picture alone, within that many columns, however high. */
-void layout_picture(struct layout *layout, uint64_t gx, uint64_t gy, int columns, bool halves);
+/* Lays out the picture alone, as large as fits into that many columns and rows. */
+void layout_picture(
+	struct layout *layout, uint64_t gx, uint64_t gy, int columns, int rows, bool halves);
 
 #endif

@@ -9,6 +9,8 @@
 #include <unistd.h>
 
 #include "base/duration.h"
+#include "base/str.h"
+#include "mosaic/amount.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/run.h"
 #include "mosaic/screen/depth.h"
@@ -17,32 +19,25 @@
 #include "mosaic/screen/tiles.h"
 
 #define COLUMNS 80
-
-/* "12.3 ms" of microseconds. */
-static void wait_spell(char out[DURATION_TEXT], uint64_t us)
-{
-	if (us < 10000)
-		snprintf(out, DURATION_TEXT, "%" PRIu64 ".%" PRIu64 " ms", us / 1000,
-			us % 1000 / 100);
-	else
-		duration_spell(out, (int64_t)(us / 1000));
-}
+#define TEXT_ROWS 22    /* rows to keep free below the picture, for the summary and the verdict */
+#define PICTURE_ROWS 12 /* rows that the picture gets on any terminal */
 
 static void lock_print(const struct reports *reports, const struct watch *watch)
 {
-	char p50[DURATION_TEXT], p95[DURATION_TEXT], left[DURATION_TEXT];
+	const uint64_t timeouts =
+		reports->counts[REPORT_TIMEOUT] + reports->counts[REPORT_IMPATIENT];
+	char left[DURATION_TEXT];
 
-	wait_spell(p50, reports_percentile(reports, 50));
-	wait_spell(p95, reports_percentile(reports, 95));
-	printf(", wait p50 %s p95 %s, %" PRIu64 " timeouts", p50, p95,
-		reports->counts[REPORT_TIMEOUT] + reports->counts[REPORT_IMPATIENT]);
+	printf(", wait median %s p95 %s, %s%s", amount_waited(reports_percentile(reports, 50)),
+		amount_waited(reports_percentile(reports, 95)), amount_of(timeouts, "timeout"),
+		timeouts ? " (expected, retried)" : "");
 	if (watch->held)
 		printf(", held by %s (pid %d)", watch->owner, (int)watch->pid);
 	else
-		printf(", free");
+		printf(", no holder");
 	duration_spell(left, watch_left_ms(watch, watch->thaw_ms));
 	if (watch->frozen)
-		printf(", FROZEN by %s, thaws in %s", watch->freezer, left);
+		printf(", FROZEN by %s, %s left", watch->freezer, left);
 }
 
 void plain_line(const struct run *run)
@@ -50,6 +45,7 @@ void plain_line(const struct run *run)
 	const struct board *board = &run->board;
 	int64_t eta = board_eta_ms(board);
 	char time[DURATION_TEXT] = "unknown";
+	const void *mark = str_mark();
 
 	if (board->done == board->total)
 		snprintf(time, sizeof(time), "done");
@@ -65,12 +61,13 @@ void plain_line(const struct run *run)
 			printf(" (%s)", run->watch.states[i]);
 	}
 	if (board_damaged(board))
-		printf(", BROKEN: %" PRIu64 " painted twice, %" PRIu64 " out of the chain",
-			board->repeated, board->unchained + board->unreadable);
+		printf(", BROKEN: %s, %s", amount_of(board->repeated, "duplicate"),
+			amount_of(board->unchained + board->unreadable, "broken link"));
 	if (run->reports.error)
 		printf(", last error: %s", report_reason(run->reports.error));
 	putchar('\n');
 	fflush(stdout);
+	str_release(mark);
 }
 
 /* ---- the picture ---- */
@@ -105,6 +102,7 @@ void plain_picture(const struct run *run)
 	if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) < 0 || size.ws_col == 0)
 		size.ws_col = COLUMNS;
 	layout_picture(&layout, run->mosaic->gx, run->mosaic->gy, size.ws_col,
+		size.ws_row > TEXT_ROWS + PICTURE_ROWS ? size.ws_row - TEXT_ROWS : PICTURE_ROWS,
 		depth >= DEPTH_MANY && strcmp(nl_langinfo(CODESET), "UTF-8") == 0);
 	tiles_open(&tiles, run->mosaic, &run->board);
 	tiles_pull(&tiles, false);

@@ -7,7 +7,7 @@ struct run;
 /* Prints one line of figures, as it does every second without a terminal. */
 void plain_line(const struct run *run);
 
-/* Prints the finished picture, in the terminal's colours and width. Prints nothing without a terminal. */
+/* Prints the finished picture, small enough to leave room for the verdict. Prints nothing without a terminal. */
 void plain_picture(const struct run *run);
 
 #endif
