@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { Chain } from '../../../tools/playground/page/lib/chain.js';
-import { agreed, card, click, exceeds, figure, leader, laptop, open, sees, shoot } from './browser.js';
+import { Comparison } from '../../../tools/playground/page/lib/comparison.js';
+import { agreed, card, click, exceeds, figure, leader, laptop, open, sees, shoot, urls } from './browser.js';
 
 /** Waits until a canvas has a pixel in one of the style sheet's colours, within a share of its width from the left. */
 export function drawn(page, selector, colour, share = 1) {
@@ -17,7 +18,7 @@ export function drawn(page, selector, colour, share = 1) {
 
 async function monitor(page) {
 	await sees(page, '#serving', /^Node 0 · (Leader|Follower)/);
-	for (const id of [0, 1, 2]) await sees(page, card(id), /Healthy\s*Commit\d[^]*hash[0-9a-f]{8}\s*In sync/);
+	for (const id of [0, 1, 2]) await sees(page, card(id), /Healthy\s*Commit\d[^]*Hash of entry [\d,]+[0-9a-f]{8}\s*In sync/);
 	await page.waitForSelector('.card progress[value="100"]');
 	await sees(page, '.latency b', /\d ms/);
 	await sees(page, '.wal', /[1-9].*B in \d+ file/);
@@ -56,6 +57,43 @@ function chain() {
 		log.add({ seq, prev, h: 'z' });
 		assert.deepEqual([log.skipped, log.broken], expected);
 	}
+}
+
+/** A sample in which the nodes are at different entries is left out. Different hashes of one entry are not. */
+function comparison() {
+	const compared = new Comparison();
+	const report = (...nodes) => compared.add({ nodes: nodes.map(([seq, hash, health = 'healthy']) => ({ seq, hash, health, state: 'running' })) });
+	report([1, 'a'], [1, 'a'], [1, 'a']);
+	report([2, 'b'], [3, 'c'], [2, 'b']);
+	assert.deepEqual([compared.seq, compared.hashes, compared.differs], [1, ['a', 'a', 'a'], false]);
+	report([4, 'd'], [4, 'd'], [2, 'b', 'unhealthy']);
+	assert.deepEqual([compared.seq, compared.hashes, compared.differs], [4, ['d', 'd', null], false]);
+	report([5, 'e'], [5, 'e'], [5, 'x', 'desynced']);
+	assert.ok(compared.differs);
+}
+
+/** While the mosaic is painted, the verdict, the hashes and the browser's count of entries never contradict each other. */
+async function hashes(page) {
+	const order = (action, data) => page.request.post(`${urls[0]}/_playground/mosaic/${action}`, { data, failOnStatusCode: true });
+	await order('start', { columns: 128, rows: 72 });
+	await exceeds(page, '#mosaic .count', 0);
+	const samples = await page.$eval('#cluster', (panel) => new Promise((resolve) => {
+		const texts = (selector) => [...panel.querySelectorAll(selector)].map((each) => each.textContent);
+		const taken = new Map();
+		new MutationObserver(() => {
+			const sample = { verdict: texts('.verdict strong')[0], hashes: texts('.hash'), entry: texts('.entry')[0], proof: texts('.proof')[0] };
+			if (sample.verdict === 'All three nodes agree') taken.set(texts('.commit').join(), sample);
+			if (taken.size === 40) resolve([...taken.values()]);
+		}).observe(panel, { subtree: true, childList: true });
+	}));
+	await order('stop', {});
+	const numberIn = (text) => Number(text?.replaceAll(',', '').match(/\d+/)?.[0] ?? 0);
+	const different = samples.filter((sample) => new Set(sample.hashes.filter((hash) => hash !== '–')).size > 1);
+	console.log(`different hashes in ${different.length} of 40 samples, at ${new Set(samples.map((sample) => sample.entry)).size} entries`);
+	assert.deepEqual(different, []);
+	assert.deepEqual(samples.filter((sample) => numberIn(sample.proof) > numberIn(sample.entry)), []);
+	assert.notEqual(samples[0].hashes[0], samples.at(-1).hashes[0], 'the hashes follow the log');
+	await sees(page, '#mosaic .state', 'Stopped');
 }
 
 /** Three tabs with two streams each would use up the six connections to node 0. All tabs see an election. */
@@ -122,4 +160,4 @@ async function labels() {
 	await page.close();
 }
 
-export default { labels, monitor, flood, chain, tabs, hidden, phone };
+export default { labels, monitor, flood, chain, comparison, hashes, tabs, hidden, phone };

@@ -5,8 +5,8 @@ const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 /** @param {?number} value */
 export const number = (value) => (typeof value === 'number' ? whole.format(value) : '–');
 
-/** @param {number} value @param {string} noun */
-export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? '' : 's'}`;
+/** @param {number} value @param {string} noun @param {string} [plural] */
+export const count = (value, noun, plural = `${noun}s`) => `${number(value)} ${value === 1 ? noun : plural}`;
 
 /** @param {number} value */
 export const bytes = (value) => (value < 1e6 ? `${number(value / 1e3)} kB` : `${(value / 1e6).toFixed(1)} MB`);

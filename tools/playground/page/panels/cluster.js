@@ -1,13 +1,14 @@
 // Draws the cluster panel. It shows whether the nodes' audit logs agree, and a card for each node with buttons that inject
 // faults.
-/** @import { Member, Status } from '../lib/types.js' */
+/** @import { Member, Status, Topics } from '../lib/types.js' */
 import { onClick } from '../lib/action.js';
 import { post } from '../lib/api.js';
+import { Comparison } from '../lib/comparison.js';
 import { find, list, show, stamp } from '../lib/dom.js';
 import { capital, count, number } from '../lib/format.js';
 import { on } from '../lib/live.js';
 import { answers, healthy, originOf } from '../lib/nodes.js';
-import { drawer } from '../lib/screen.js';
+import { drawer, later } from '../lib/screen.js';
 
 const STATES = { starting: 'Starting', killed: 'Killed', paused: 'Paused', partitioned: 'Cut off' };
 const TONES = { healthy: 'good', desynced: 'warn', unhealthy: 'bad' };
@@ -15,6 +16,9 @@ const TONES = { healthy: 'good', desynced: 'warn', unhealthy: 'bad' };
 const CURES = { killed: 'Restart', paused: 'Resume', partitioned: 'Rejoin' };
 
 const panel = find(document, '#cluster');
+let comparison = new Comparison();
+/** @type {Topics['audit']} */
+let audit = { lines: [], received: 0, skipped: 0, broken: 0 };
 
 /** The tone, headline and explanation for a status. @param {Status} status */
 function verdict(status) {
@@ -26,7 +30,7 @@ function verdict(status) {
 	if (!status.quorum || status.leader === null) {
 		return ['warn', 'Electing a leader…', 'Only a node that has every committed change can win the vote. Changes wait until then.'];
 	}
-	if (!status.agree || missing.length > 1) {
+	if (!status.agree || comparison.differs || missing.length > 1) {
 		return ['warn', 'The nodes are comparing logs…', 'A node that is behind fetches the missing changes from the leader.'];
 	}
 	if (missing.length) {
@@ -72,37 +76,48 @@ function showCard(card, node, status) {
 	show(card, '.health', node.state === 'running' ? capital(node.health) : `${STATES[node.state]}, ${node.health}`, TONES[node.health]);
 	find(card, '.health').title = node.trouble ?? '';
 	show(card, '.commit', number(node.commit_index || null));
-	show(card, '.seq', number(node.seq || null));
-	show(card, '.hash', node.hash?.slice(0, 8) || '–', status.agree && healthy(node) ? 'good' : '');
+	show(card, '.entry', comparison.seq ? `Hash of entry ${number(comparison.seq)}` : 'Log hash');
+	show(card, '.hash', comparison.hashes[node.id]?.slice(0, 8) || '–', comparison.differs ? 'bad' : healthy(node) ? 'good' : '');
 	find(card, 'progress').value = node.sync_percent ?? 0;
 	show(card, '.sync span', healthy(node) ? 'In sync' : [node.role === 'down' && 'Down', node.lag && `${number(node.lag)} behind`].filter(Boolean).join(', ') || 'Waiting');
 	showButtons(card, node, status);
 }
 
+/** The stream of entries runs ahead of the nodes' reports, so the count stops at the entry that the cards show. */
+function showProof() {
+	const { lines, received, skipped, broken } = audit;
+	const checked = Math.max(0, received - Math.max(0, (lines.at(-1)?.seq ?? 0) - comparison.seq));
+	const seen = `This browser has checked ${count(checked, 'log entry', 'log entries')}`;
+	if (broken) show(panel, '.proof', `${seen}. The hash chain is broken in ${count(broken, 'place')}. Run "lokt audit verify" to find out where.`, 'bad');
+	else if (skipped) show(panel, '.proof', `${seen}, and skipped ${number(skipped)} to keep up.`, '');
+	else if (checked) show(panel, '.proof', `✓ ${seen}: none missing, none twice.`, 'good');
+	else show(panel, '.proof', 'This browser checks that each new log entry follows the one before.', '');
+}
+
 const showCluster = drawer(panel, (/** @type {?Status} */ status) => {
-	panel.classList.toggle('offline', !status);
+	document.body.classList.toggle('offline', !status);
 	showVerdict(status ? verdict(status) : ['bad', 'No node answers', 'Run "lokt demo playground start". This page reconnects by itself.']);
 	if (status) list(find(panel, '.nodes'), status.nodes, (node) => `${node.id}`, () => stamp(panel), (card, node) => showCard(card, node, status));
+	showProof();
 });
 
 on('status', (status) => {
 	const serving = status.nodes[status.node_id];
 	const moved = originOf(serving) !== location.origin;
 	show(document, '#serving', `${moved ? 'Moved to node' : 'Node'} ${serving.id} · ${capital(serving.role)}`, moved ? 'warn' : 'good');
+	comparison.add(status);
 	showCluster(status);
 });
 
 on('offline', () => {
 	show(document, '#serving', 'Offline', 'bad');
+	comparison = new Comparison();
 	showCluster(null);
 });
 
-on('audit', drawer(panel, ({ received, skipped, broken }) => {
-	const seen = `This browser has followed ${count(received, 'log line')}`;
-	if (broken) show(panel, '.proof', `${seen}. The hash chain breaks in ${count(broken, 'place')}; run "lokt audit verify".`, 'bad');
-	else if (skipped) show(panel, '.proof', `${seen}, and skipped ${number(skipped)} to keep up.`, '');
-	else if (received) show(panel, '.proof', `✓ ${seen}: none missing, none twice.`, 'good');
-	else show(panel, '.proof', 'This browser checks each new log line against the one before.', '');
-}));
+on('audit', (newest) => {
+	audit = newest;
+	later(panel, showProof);
+});
 
 onClick(find(panel, '.election'), async () => (await post('cluster/force-election')).message);
