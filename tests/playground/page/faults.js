@@ -1,8 +1,8 @@
 // Browser tests in which nodes fail while the playground's page is in use.
 import assert from 'node:assert/strict';
-import { agreed, card, click, exceeds, leader, open, sees, shoot, urls } from './browser.js';
+import { agreed, card, click, exceeds, laptop, leader, open, sees, shoot, urls } from './browser.js';
 import { create } from './items.js';
-import { drawn } from './panels.js';
+import { drawn, inWindow } from './panels.js';
 
 const picture = (page) => page.$eval('#mosaic canvas', (canvas) => canvas.toDataURL());
 
@@ -64,6 +64,22 @@ async function mosaic(page) {
 	for (const id of [0, 1, 2]) await drawn(page, '#mosaic canvas', `node-${id}`);
 }
 
+/** A node is killed and restarted from the dock, without scrolling back to its card. */
+async function dock() {
+	const page = await open(0, laptop);
+	await page.waitForSelector('#dock', { state: 'hidden' });
+	await page.click('nav a[href="#replication"]');
+	const id = await leader(page);
+	await inWindow(page, page.locator('#dock').getByRole('button', { name: `Kill node ${id}` }));
+	await click(page, `Kill node ${id}`, '#dock');
+	await sees(page, `#dock [data-node="${id}"]`, 'Killed');
+	await sees(page, '#dock', 'Two nodes agree');
+	await shoot(page, 'dock', false);
+	await click(page, `Restart node ${id}`, '#dock');
+	await sees(page, '#dock', 'All three nodes agree');
+	await page.close();
+}
+
 async function minority(page) {
 	await page.request.post(`${urls[2]}/_playground/locks/take`, { data: { name: 'lost', seconds: 600 }, failOnStatusCode: true });
 	await sees(page, '.held li[data-key="lost"]', 'Held by node 2');
@@ -89,4 +105,4 @@ async function offline(page) {
 	await page.waitForSelector('#locks[data-stale]');
 }
 
-export default { kill, pause, partition, mosaic, minority, offline };
+export default { kill, pause, partition, mosaic, dock, minority, offline };

@@ -16,6 +16,13 @@ export function drawn(page, selector, colour, share = 1) {
 	}, [selector, `--${colour}`, share], { polling: 100 });
 }
 
+/** Asserts that an element is wholly in the window. */
+export async function inWindow(page, element) {
+	await element.waitFor();
+	const { y, height } = await element.boundingBox();
+	assert.ok(y >= 0 && y + height <= page.viewportSize().height, `${element} is in the window`);
+}
+
 async function monitor(page) {
 	await sees(page, '#serving', /^Node 0 · (Leader|Follower)/);
 	for (const id of [0, 1, 2]) await sees(page, card(id), /Healthy\s*Commit\d[^]*Hash of entry [\d,]+[0-9a-f]{8}\s*In sync/);
@@ -133,8 +140,15 @@ async function phone() {
 		await tab.setViewportSize({ width: 360, height: 740 });
 		await tab.addInitScript(() => delete window.SharedWorker);
 	});
+	await page.tap('#menu');
+	for (const link of await page.locator('nav a').all()) {
+		const { x, width } = await link.boundingBox();
+		assert.ok(x >= 0 && x + width <= 360, 'the menu shows each link');
+	}
 	await page.tap('nav a[href="#security"]');
 	await sees(page, '#guard-rate strong', 'a second');
+	assert.ok((await page.locator('.top').boundingBox()).height < 60, 'the top bar has one row');
+	await page.tap('#menu');
 	const link = await page.locator('nav').boundingBox();
 	assert.ok(link.y >= 0 && link.y < 200 && await page.evaluate(() => scrollY) > 1000, 'the navigation stays in view');
 	await page.tap('nav a[href="#locks"]');
@@ -143,6 +157,10 @@ async function phone() {
 	await shoot(page, 'phone-locks', false);
 	await page.tap('.paint');
 	await exceeds(page, '#mosaic .count', 0);
+	await page.$eval('#mosaic', (panel) => panel.scrollIntoView());
+	await inWindow(page, page.locator('#mosaic canvas'));
+	await inWindow(page, page.locator('#dock').getByRole('button', { name: 'Kill node 2' }));
+	await shoot(page, 'phone-mosaic', false);
 	await page.tap('.paint:not([aria-busy])');
 	await sees(page, '#mosaic .state', 'Stopped');
 	await shoot(page, 'phone');

@@ -18,5 +18,8 @@ for (const section of document.querySelectorAll('section')) {
 	section.ariaLabel = find(section, 'h2').textContent;
 	find(document, 'nav').append(make('a', { href: `#${section.id}` }, section.ariaLabel));
 }
+const menu = find(document, '#menu');
+menu.onclick = () => (menu.ariaExpanded = String(menu.ariaExpanded !== 'true'));
+find(document, 'nav').onclick = () => (menu.ariaExpanded = 'false');
 watchPanels();
 connect();

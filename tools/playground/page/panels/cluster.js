@@ -1,5 +1,5 @@
 // Draws the cluster panel. It shows whether the nodes' audit logs agree, and a card for each node with buttons that inject
-// faults.
+// faults. While the cards are out of view, a dock at the bottom of the window has the same buttons.
 /** @import { Member, Status, Topics } from '../lib/types.js' */
 import { onClick } from '../lib/action.js';
 import { post } from '../lib/api.js';
@@ -14,8 +14,11 @@ const STATES = { starting: 'Starting', killed: 'Killed', paused: 'Paused', parti
 const TONES = { healthy: 'good', desynced: 'warn', unhealthy: 'bad' };
 /** @type {Record<string, string>} */
 const CURES = { killed: 'Restart', paused: 'Resume', partitioned: 'Rejoin' };
+/** The share of the cards that must be in view for the dock to go. */
+const CARDS_IN_VIEW = 0.95;
 
 const panel = find(document, '#cluster');
+const dock = find(document, '#dock');
 let comparison = new Comparison();
 /** @type {Topics['audit']} */
 let audit = { lines: [], received: 0, skipped: 0, broken: 0 };
@@ -83,6 +86,20 @@ function showCard(card, node, status) {
 	showButtons(card, node, status);
 }
 
+/** @param {HTMLElement} item @param {Member} node @param {Status} status */
+function showDocked(item, node, status) {
+	item.dataset.node = `${node.id}`;
+	show(item, 'b', `Node ${node.id}`);
+	show(item, '.standing', node.state === 'running' ? capital(node.role) : STATES[node.state], node.state in CURES ? 'bad' : node.role === 'leader' ? 'good' : '');
+	showButtons(item, node, status);
+}
+
+const showDock = drawer(dock, (/** @type {Status} */ status) => {
+	const [tone, headline] = verdict(status);
+	show(dock, 'strong', headline, tone);
+	list(find(dock, 'ul'), status.nodes, (node) => `${node.id}`, () => stamp(dock), (item, node) => showDocked(item, node, status));
+});
+
 /** The stream of entries runs ahead of the nodes' reports, so the count stops at the entry that the cards show. */
 function showProof() {
 	const { lines, received, skipped, broken } = audit;
@@ -95,7 +112,6 @@ function showProof() {
 }
 
 const showCluster = drawer(panel, (/** @type {?Status} */ status) => {
-	document.body.classList.toggle('offline', !status);
 	showVerdict(status ? verdict(status) : ['bad', 'No node answers', 'Run "lokt demo playground start". This page reconnects by itself.']);
 	if (status) list(find(panel, '.nodes'), status.nodes, (node) => `${node.id}`, () => stamp(panel), (card, node) => showCard(card, node, status));
 	showProof();
@@ -105,12 +121,15 @@ on('status', (status) => {
 	const serving = status.nodes[status.node_id];
 	const moved = originOf(serving) !== location.origin;
 	show(document, '#serving', `${moved ? 'Moved to node' : 'Node'} ${serving.id} · ${capital(serving.role)}`, moved ? 'warn' : 'good');
+	document.body.classList.remove('offline');
 	comparison.add(status);
 	showCluster(status);
+	showDock(status);
 });
 
 on('offline', () => {
 	show(document, '#serving', 'Offline', 'bad');
+	document.body.classList.add('offline');
 	comparison = new Comparison();
 	showCluster(null);
 });
@@ -120,4 +139,9 @@ on('audit', (newest) => {
 	later(panel, showProof);
 });
 
-onClick(find(panel, '.election'), async () => (await post('cluster/force-election')).message);
+for (const parent of [panel, dock]) onClick(find(parent, '.election'), async () => (await post('cluster/force-election')).message);
+
+// The margin leaves out the part of the window that the top bar covers.
+new IntersectionObserver((entries) => {
+	for (const { intersectionRatio } of entries) dock.hidden = intersectionRatio >= CARDS_IN_VIEW;
+}, { rootMargin: '-56px 0px 0px', threshold: CARDS_IN_VIEW }).observe(find(panel, '.nodes'));

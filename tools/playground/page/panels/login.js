@@ -33,6 +33,9 @@ const logout = find(dialog, '.logout');
 find(document, '.top').append(account);
 document.body.append(dialog);
 
+/** Text that a phone leaves out. @param {string} text */
+const wide = (text) => make('span', { class: 'wide' }, text);
+
 /** Opens the dialog. @param {string} [role] */
 export function askLogin(role = 'admin') {
 	if (dialog.open) return;
@@ -50,7 +53,8 @@ const refresh = poll(dialog, () => (session && session.role !== 'none' ? 3000 : 
 	session = next;
 	logout.hidden = !next.logged_in;
 	document.body.classList.toggle('outside', outside);
-	show(document, '#account', outside ? 'Log in' : `${capital(next.role)} · ${next.logged_in ? 'Switch or log out' : 'Log in'}`);
+	if (next.logged_in) show(document, '#account', [capital(next.role), wide(' · Switch or log out')]);
+	else show(document, '#account', [outside ? '' : wide(`${capital(next.role)} · `), 'Log in']);
 	if (outside) show(dialog, '.standing', 'This playground needs a login.');
 	else show(dialog, '.standing', next.logged_in ? `You are logged in as ${next.role}.` : 'On this machine you are an operator without a login.');
 });
