@@ -32,6 +32,7 @@ try {
 	await exceeds(page, '#benchmark .done', await figure(page, '#benchmark .done') + 100);
 	await click(page, 'Stop', '#benchmark');
 	await sees(page, '#benchmark .state', 'Stopped');
+	await page.waitForSelector('#benchmark .rates canvas[aria-description*="Node 0 killed"]');
 	await visitor(2);
 
 	const run = await (await fetch(`${urls[1]}/_playground/benchmark/status`)).json();

@@ -46,7 +46,7 @@ async function pause(page) {
 async function partition(page) {
 	await click(page, 'Cut off node 0');
 	await sees(page, `${card(0)} .health`, 'Cut off');
-	await exceeds(page, '.lag [data-node="0"]', 0);
+	await exceeds(page, '.lag [data-node="0"] span', 0);
 	await sees(page, `${card(0)} .sync`, 'behind');
 	await survives(page, 0, 'Rejoin');
 }
@@ -64,7 +64,7 @@ async function mosaic(page) {
 	for (const id of [0, 1, 2]) await drawn(page, '#mosaic canvas', `node-${id}`);
 }
 
-/** A node is killed and restarted from the dock, without scrolling back to its card. */
+/** A node is killed and restarted from the dock, without scrolling back to its card. The graphs mark what happened. */
 async function dock() {
 	const page = await open(0, laptop);
 	await page.waitForSelector('#dock', { state: 'hidden' });
@@ -74,6 +74,11 @@ async function dock() {
 	await click(page, `Kill node ${id}`, '#dock');
 	await sees(page, `#dock [data-node="${id}"]`, 'Killed');
 	await sees(page, '#dock', 'Two nodes agree');
+	for (const [graph, unit] of [['ops', 'ops/s'], ['latency', 'ms'], ['lag', 'commits']]) {
+		await page.waitForSelector(`.${graph} canvas[aria-description*=" ${unit},"][aria-description*="Node ${id} killed"][aria-description*="elected"]`);
+		await drawn(page, `.${graph} canvas`, 'bad');
+	}
+	await sees(page, '.lag .legend', /Node 0: \d.*Node 1: \d.*Node 2: \d/);
 	await shoot(page, 'dock', false);
 	await click(page, `Restart node ${id}`, '#dock');
 	await sees(page, '#dock', 'All three nodes agree');

@@ -19,8 +19,8 @@ const panel = find(document, '#benchmark');
 const form = find(panel, 'form');
 const start = find(panel, 'button.start');
 const stop = find(panel, 'button.stop');
-const rates = new Graph(find(find(panel, '.rates'), 'canvas'), ['good']);
-const tails = new Graph(find(find(panel, '.tails'), 'canvas'), ['warn']);
+const rates = new Graph(find(find(panel, '.rates'), 'canvas'), 'ops/s', ['good']);
+const tails = new Graph(find(find(panel, '.tails'), 'canvas'), 'ms', ['warn']);
 /** @type {Run | undefined} */
 let shown;
 /** @type {EventSource | undefined} */
@@ -28,6 +28,8 @@ let stream;
 /** The rate and the P99 latency at each elapsed second, and how many of the server's samples are among them. @type {Map<number, (?number)[]>} */
 const samples = new Map();
 let fetched = 0;
+/** When the run began, by performance.now(). It is unknown if this tab did not see the run in progress. @type {number | undefined} */
+let began;
 
 /** @param {Tally} tally @param {string} name */
 const latency = (tally, name) => (tally.latency_ms ? duration(tally.latency_ms[name]) : '–');
@@ -77,8 +79,9 @@ const showRun = drawer(panel, (/** @type {Run} */ run) => {
 	showFigures(run);
 	const sorted = [...samples].sort(([a], [b]) => a - b);
 	const secs = run.active ? Math.min(run.duration_secs, Math.max(30, run.elapsed_secs)) : run.elapsed_secs;
-	[rates, tails].forEach((graph, line) => graph.set(sorted.map(([time, values]) => ({ time: time * 1000, values: [values[line]] })),
-		{ from: 0, to: secs * 1000, label: `0 to ${number(secs)} s` }));
+	const from = began ?? -secs * 1000; // No mark has a negative time.
+	[rates, tails].forEach((graph, line) => graph.set(sorted.map(([time, values]) => ({ time: from + time * 1000, values: [values[line]] })),
+		{ from, to: from + secs * 1000, labels: ['0 s', `${number(secs)} s`] }));
 });
 
 /** Shows a status, unless a newer one has overtaken it. @param {Run} run */
@@ -88,6 +91,8 @@ function receive(run) {
 	if (run.recent) samples.set(run.elapsed_secs, [run.recent.ops_per_sec, run.recent.latency_ms?.p99 ?? null]);
 	const news = !shown || run.run !== shown.run || (shown.active && run.elapsed_secs >= shown.elapsed_secs);
 	if (news) shown = run;
+	// A status can only be late, so the earliest estimate is the best.
+	if (run.active && run.elapsed_secs) began = Math.min(began ?? Infinity, performance.now() - run.elapsed_secs * 1000);
 	if (shown && (news || samples.size > known)) showRun(shown);
 	follow();
 }
@@ -97,6 +102,7 @@ async function load() {
 	const run = await get(`/_playground/benchmark/status?from=${fetched}`);
 	if (run.run !== shown?.run) {
 		samples.clear();
+		began = undefined;
 		if (fetched) {
 			fetched = 0;
 			return load();

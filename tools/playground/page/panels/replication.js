@@ -1,7 +1,7 @@
 // Draws the replication panel, which shows the cluster's rates, each node's lag, one node's disk use, and etcd's snapshots.
 import { onClick } from '../lib/action.js';
 import { get, poll, post } from '../lib/api.js';
-import { find, show, tinted } from '../lib/dom.js';
+import { find, make, show } from '../lib/dom.js';
 import { bytes, clock, count, duration, number } from '../lib/format.js';
 import { Graph } from '../lib/graph.js';
 import { cluster, on } from '../lib/live.js';
@@ -9,9 +9,9 @@ import { drawer } from '../lib/screen.js';
 
 const panel = find(document, '#replication');
 
-/** Returns a function that shows a value as text, bar and graph. @param {HTMLElement} figure @param {(value: number) => string} format */
-function gauge(figure, format) {
-	const graph = new Graph(find(figure, 'canvas'), ['good']);
+/** Returns a function that shows a value as text, bar and graph. @param {HTMLElement} figure @param {string} unit @param {(value: number) => string} format */
+function gauge(figure, unit, format) {
+	const graph = new Graph(find(figure, 'canvas'), unit, ['good']);
 	const showValue = drawer(panel, (/** @type {?number} */ value) => {
 		show(figure, 'b', value === null ? '–' : format(value));
 		find(figure, 'progress').value = (value ?? 0) / graph.top;
@@ -22,9 +22,9 @@ function gauge(figure, format) {
 	};
 }
 
-const showOps = gauge(find(panel, '.ops'), number);
-const showLatency = gauge(find(panel, '.latency'), duration);
-const lag = new Graph(find(find(panel, '.lag'), 'canvas'), ['node-0', 'node-1', 'node-2']);
+const showOps = gauge(find(panel, '.ops'), 'ops/s', number);
+const showLatency = gauge(find(panel, '.latency'), 'ms', duration);
+const lag = new Graph(find(find(panel, '.lag'), 'canvas'), 'commits', ['node-0', 'node-1', 'node-2']);
 
 on('stats', (stats) => {
 	showOps(stats.ops_per_sec);
@@ -33,7 +33,7 @@ on('stats', (stats) => {
 
 on('status', (status) => lag.add(status.nodes.map((node) => node.lag ?? null)));
 on('status', drawer(panel, (status) => {
-	find(panel, '.lag b').replaceChildren(...status.nodes.map((node) => Object.assign(tinted(node.id, number(node.lag)), { title: `Node ${node.id}` })));
+	show(panel, '.lag b', status.nodes.map((node) => make('span', { 'data-node': node.id }, `Node ${node.id}: `, make('span', {}, number(node.lag)))));
 	show(panel, '.term', number(status.term));
 	show(panel, '.commit', number(status.commit_index));
 }));

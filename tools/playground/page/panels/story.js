@@ -1,13 +1,15 @@
-// Lists the changes in the cluster's state, one sentence for each, newest first.
+// Lists the changes in the cluster's state, one sentence for each, newest first. It also marks the faults and
+// elections in the graphs.
 /** @import { Status } from '../lib/types.js' */
 import { find, make } from '../lib/dom.js';
 import { clock, count, duration } from '../lib/format.js';
+import { markGraphs } from '../lib/graph.js';
 import { on } from '../lib/live.js';
 import { healthy } from '../lib/nodes.js';
 
 const KEPT = 30;
 /** @type {Record<string, string>} */
-const FAULTS = { killed: 'was killed', paused: 'hangs', partitioned: 'is cut off from the others' };
+const FAULTS = { killed: 'killed', paused: 'paused', partitioned: 'cut off' };
 
 const story = find(document, '#story');
 /** The length of each absent node's log when it left. @type {Map<number, number>} */
@@ -30,13 +32,15 @@ function tellNodes(old, status) {
 		const left = absent.get(node.id);
 		if (node.state in FAULTS && left === undefined) {
 			absent.set(node.id, old.nodes[node.id].seq);
-			tell('bad', `Node ${node.id}${old.leader === node.id ? ', the leader,' : ''} ${FAULTS[node.state]}. Any locks it holds pass on when its session ends.`);
+			tell('bad', `Node ${node.id}${old.leader === node.id ? ', the leader,' : ''} was ${FAULTS[node.state]}. Its locks are released within about 3 seconds.`);
+			markGraphs(`Node ${node.id} ${FAULTS[node.state]}`, 'bad');
 		} else if (left !== undefined && healthy(node) && status.agree) {
 			absent.delete(node.id);
-			tell('good', `Node ${node.id} is back${left && node.seq > left ? ` and caught up on ${count(node.seq - left, 'log line')}` : ''}. Its log matches the others.`);
+			tell('good', `Node ${node.id} is back${left && node.seq > left ? ` and caught up on ${count(node.seq - left, 'log entry', 'log entries')}` : ''}. Its log matches the others.`);
+			markGraphs(`Node ${node.id} back`, 'dim');
 		}
 	}
-	if (old.node_id !== status.node_id) tell('warn', `This page moved from node ${old.node_id} to node ${status.node_id}, and resumed the log there. To reload it, use ${status.nodes[status.node_id].url}.`);
+	if (old.node_id !== status.node_id) tell('warn', `This page now gets its data from node ${status.node_id}. If you need to reload it, open ${status.nodes[status.node_id].url}.`);
 }
 
 /** @param {Status} status */
@@ -44,6 +48,7 @@ function tellLeader(status) {
 	if (status.leader === null || status.nodes[status.leader].state !== 'running') return;
 	if (term && status.term > term) {
 		tell('good', `Node ${status.leader} was elected leader for term ${status.term} within ${duration(Date.now() - ledAt)}.`);
+		markGraphs(`Node ${status.leader} elected`, 'text');
 	}
 	term = status.term;
 	ledAt = Date.now();
