@@ -8,7 +8,7 @@ export const errors = [];
 export const actions = [];
 export const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: ['--disable-gpu', '--disable-quic'] });
 // The page draws only the panels that are in view, so the window has room for all.
-const context = await browser.newContext({ viewport: { width: 1280, height: 3800 }, hasTouch: true });
+const context = await browser.newContext({ viewport: { width: 1280, height: 4000 }, hasTouch: true, permissions: ['clipboard-read', 'clipboard-write'] });
 context.setDefaultTimeout(40000 * (process.env.LOKT_TEST_PATIENCE ?? 3)); // A busy machine can starve a tab for long.
 
 context.on('request', async (request) => {

@@ -56,7 +56,7 @@ await sees(page, '#benchmark .state', 'Finished');
 await page.request.post(`${urls[0]}/api/items`, { data: { name: 'On-call rota' }, failOnStatusCode: true });
 await click(page, 'Start on all nodes');
 await sees(page, '#jobs .terminal', 'exit 0');
-await click(page, 'Let it fail');
+await click(page, 'Make the job fail');
 await page.selectOption('[name=kind]', 'slots');
 await page.fill('[name=lock]', 'gpu');
 await page.fill('[name=seconds]', '60');

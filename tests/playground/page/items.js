@@ -32,7 +32,7 @@ async function versions(page) {
 	await create(page, MARKUP);
 	await sees(page, '#items tr', /Draft\s*v1\s*replicated/);
 	await sees(page, '.changes li', new RegExp(`Created ${MARKUP}, v1\\s*replicated`));
-	await sees(page, '#audit li', 'files/items/');
+	await sees(page, '#audit li', /^Item changes were saved[^]*files\/items\//);
 	const other = await open(1);
 	await click(page, MARKUP);
 	await click(other, MARKUP);

@@ -1,6 +1,6 @@
 // The browser test of the Jobs panel on the playground's page.
 import assert from 'node:assert/strict';
-import { agreed, click, open, sees, shootWidths } from './browser.js';
+import { agreed, click, open, sees, shootWidths, urls } from './browser.js';
 
 const row = '#jobs tr[data-key^="backup "]';
 const lines = '#jobs .terminal li';
@@ -14,14 +14,20 @@ async function jobs(page) {
 	assert.equal(await page.locator(`${lines} [data-tone="bad"]`).count(), 0);
 	await sees(page, lines, 'guard backup --try --every');
 
-	await click(page, 'Let it fail');
+	await page.request.post(`${urls[0]}/_playground/locks/take`, { data: { name: 'unwatched', seconds: 0.01 }, failOnStatusCode: true });
+	await page.getByLabel('Show unwatched jobs').check();
+	await sees(page, '#jobs tr', 'unwatched');
+	await page.getByLabel('Show unwatched jobs').uncheck();
+	await page.waitForSelector('#jobs tr[data-key^="unwatched "]', { state: 'detached' });
+
+	await click(page, 'Make the job fail');
 	await sees(page, `${row} .runs`, /^✓✗$/);
 	assert.deepEqual(await page.$$eval(`${row} .runs span`, (runs) => runs.map((run) => run.dataset.tone)), ['good', 'bad']);
 	await page.click(`${lines} code`);
 	assert.equal(await page.evaluate(() => getSelection().toString()), await page.getAttribute(`${lines} code`, 'title'));
 	await sees(page, `${row} [data-tone="bad"]`, /failed|overdue/);
 	await page.fill('[name=lock]', 'backup');
-	await click(page, 'Why?', '#locks form');
+	await click(page, 'Explain', '#locks form');
 	await sees(page, '#shell samp', 'backup');
 	assert.doesNotMatch(await page.textContent('#shell samp'), /HOME|output/);
 
@@ -34,7 +40,7 @@ async function jobs(page) {
 
 	await sees(page, `${row} [data-tone="bad"]`, 'overdue');
 	await click(page, 'Acknowledge');
-	await sees(page, `${row} .badge`, 'acked');
+	await sees(page, `${row} .badge`, 'acknowledged');
 	await sees(page, lines, 'jobs --ack backup');
 	await click(page, 'Let it succeed');
 	await sees(page, `${row} [data-tone="good"]`, 'ok');

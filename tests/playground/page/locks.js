@@ -8,12 +8,16 @@ import { click, sees, shoot, shootWidths } from './browser.js';
 const row = (name) => `#locks li[data-key="${name}"]`;
 const free = (page, name) => page.waitForSelector(row(name), { state: 'detached' });
 
-/** Clicks a button, and returns the shell line that appears, as a click on it selects it. */
+/** Clicks a button, and returns the shell line that appears, as a click on it selects and copies it. */
 async function lineOf(page, name, within) {
 	await page.$$eval('#shell li', (entries) => entries.forEach((entry) => entry.classList.add('old')));
 	await click(page, name, within);
 	await page.click('#shell li:not(.old) code:visible');
-	return page.evaluate(() => getSelection().toString());
+	assert.equal(await page.locator('#shell li:not(.old) code:visible').count(), 1, 'an action shows one command');
+	const line = await page.evaluate(() => getSelection().toString());
+	await page.waitForSelector('#shell code[aria-busy]', { state: 'detached' });
+	assert.equal(await page.evaluate(() => navigator.clipboard.readText()), line);
+	return line;
 }
 
 /** Runs a line as a person would who pastes it. Returns its exit code and output. */
@@ -30,65 +34,71 @@ async function choose(page, name, kind) {
 	await page.fill('[name=seconds]', '600');
 }
 
-/** The panel begins with files, whose lines work after its cd. The other scenes use the switch. */
+/** The switch shows file operations, which work after the panel's cd. The other scenes use the lokt commands. */
 async function files(page) {
+	await page.getByRole('switch').check();
 	await sees(page, '.cd', /^cd \/.*node0/);
 	const [cd, ...opening] = await page.locator('.opening code').allTextContents();
 	assert.deepEqual(opening, ['ls', 'cat status.json', 'cat audit']);
 	await choose(page, 'plain', 'ttl');
 	const guard = await lineOf(page, 'Take on node 0');
-	await sees(page, '#shell', 'no short line');
+	await sees(page, '#shell', 'needs the lokt command');
 	assert.match(await lineOf(page, 'Break', row('plain')), /^rm locks\/plain@token=\d+$/);
 	assert.equal((await paste(`${cd} && ${guard.replace('sleep 600', 'true')}`))[0], 0);
 	await choose(page, 'plain', 'exclusive');
 	assert.match(await lineOf(page, 'Take on node 1'), /^\( sleep 600; exit \) 9>locks\/plain/);
 	await sees(page, row('plain'), 'Held by node 1');
-	assert.match((await paste(`${cd} && ${await lineOf(page, 'Why?', row('plain'))}`))[1], /"node-1"/);
+	assert.match((await paste(`${cd} && ${await lineOf(page, 'Explain', row('plain'))}`))[1], /"node-1"/);
 	await sees(page, '#shell .badge[data-tone=""]', 'answered');
 	assert.equal(await page.locator('.if-lost:visible').count(), 0);
 	await click(page, 'Break', row('plain'));
 	await free(page, 'plain');
-	await sees(page, '#shell [data-node="1"] .ran:visible', /exit 137.*guard plain.*the hold is lost/);
+	await sees(page, '#shell [data-node="1"]:has(samp:visible)', /exit 137.*guard plain.*the hold is lost/);
 	await sees(page, '#shell [data-node="1"] .if-lost:visible', 'keeps running');
 	await shootWidths(page, 'locks');
 	await paste(`${cd} && ( sleep 0.1; exit ) 9>locks/normal`);
-	await sees(page, '#audit li:not(:has([data-tone]))', /(auto-prune|release)\s*normal/);
+	await sees(page, '#audit li:not(:has([data-tone]))', /released normal.*(auto-prune|release)/);
 	await paste(`${cd} && : >files/dated && touch -d @1700000000.123456789 files/dated`);
-	await page.waitForSelector('#audit li[title*="1700000000123456789"]');
-	await page.getByRole('switch').check();
+	await page.click('#audit li:has-text("1700000000123456789") summary');
+	await sees(page, '#audit pre:visible', '1700000000123456789');
+	await shootWidths(page, 'audit');
+	await click(page, 'Resume', '#audit');
+	await page.getByRole('switch').uncheck();
 }
 
 async function locks(page) {
 	await choose(page, 'deploy', 'exclusive');
 	await click(page, 'Take on node 1');
 	await sees(page, row('deploy'), 'Held by node 1');
+	await sees(page, '#shell li', 'Node 1 asked for deploy');
 	await click(page, 'Take on node 2');
 	await sees(page, row('deploy'), 'Queue: 1. node 2');
-	const why = await lineOf(page, 'Why?', row('deploy'));
+	const why = await lineOf(page, 'Explain', row('deploy'));
 	await sees(page, '#shell li', /deploy is held by node-1[^]*queue +1\. node-2[^]*What you can do/);
 	assert.match((await paste(why))[1], /deploy is held by node-1/);
 	await shoot(page, 'why');
 	await click(page, 'Break', row('deploy'));
 	await sees(page, row('deploy'), 'Held by node 2');
 	await sees(page, '#shell li[data-node="1"]', 'the hold is lost');
-	await sees(page, '#audit li', /force-break\s*deploy/);
-	await click(page, 'Hold still');
+	await sees(page, '#audit li', /Node 1 lost deploy, because it was released by force.*\d\d:\d\d:\d\d.*force-break.*hash [0-9a-f]{8}/);
+	await click(page, 'Pause', '#audit');
 	const freeze = await lineOf(page, 'Freeze', '#locks form');
-	await sees(page, row('deploy'), 'Frozen for');
+	await sees(page, '#shell li', /^Froze deploy for/);
+	await sees(page, row('deploy'), /Frozen, \d+ s left/);
 	await writeFile(`${process.env.MOUNT}/freezes/deploy`, '10m <i>repairs</i>\n');
 	await sees(page, row('deploy'), '<i>repairs</i>');
 	assert.doesNotMatch(await page.textContent('#audit ol'), /freeze/);
-	await click(page, 'Follow');
+	await click(page, 'Resume', '#audit');
 	await sees(page, '#audit li', '<i>repairs</i>');
-	const thaw = await lineOf(page, 'Thaw', row('deploy'));
-	await sees(page, '#audit li', /unfreeze\s*deploy/);
+	const thaw = await lineOf(page, 'Unfreeze', row('deploy'));
+	await sees(page, '#audit li', /deploy was unfrozen.*unfreeze/);
 	assert.equal((await paste(freeze))[0], 0);
 	await sees(page, row('deploy'), '(from the playground)');
 	assert.equal((await paste(thaw))[0], 0);
 	await page.waitForSelector(`${row('deploy')} .frozen:empty`, { state: 'attached' });
 	await page.fill('[name=lock]', 'no good');
 	await click(page, 'Take on node 0');
-	await sees(page, '#toast[data-tone="bad"]', 'name');
+	await sees(page, '#toast[data-tone="bad"]', 'name. Use 1 to 128 letters');
 }
 
 /** Each kind is taken by a click and broken. Its shell line then makes the same hold, which the line of the break ends. */

@@ -124,13 +124,13 @@ async function hidden(first) {
 	page.on('request', (request) => asked.push(request.url()));
 	const lines = await figure(page, '.proof');
 	await promisify(execFile)('bash', ['-c', ': >"$MOUNT/locks/unseen"']);
-	await sees(first, '#audit li', /acquire\s*unseen/);
+	await sees(first, '#audit li', /took unseen.*acquire/);
 	await exceeds(page, '.proof', lines + 1);
 	for (let turn = 0; turn < 2; turn++) await page.waitForRequest(/mosaic/);
 	assert.doesNotMatch(await page.textContent('#audit'), /unseen/);
 	assert.deepEqual(asked.filter((url) => /stats|items|benchmark/.test(url)), []);
 	await page.click('nav a[href="#audit"]');
-	await sees(page, '#audit li', /acquire\s*unseen/);
+	await sees(page, '#audit li', /took unseen.*acquire/);
 	await page.close();
 }
 
@@ -152,7 +152,7 @@ async function phone() {
 	const link = await page.locator('nav').boundingBox();
 	assert.ok(link.y >= 0 && link.y < 200 && await page.evaluate(() => scrollY) > 1000, 'the navigation stays in view');
 	await page.tap('nav a[href="#locks"]');
-	await click(page, 'Why?', '#locks form');
+	await click(page, 'Explain', '#locks form');
 	await sees(page, '#shell', 'What you can do');
 	await shoot(page, 'phone-locks', false);
 	await page.tap('.paint');

@@ -17,8 +17,8 @@ const cJSON *field_get(const struct http_request *request, const char *key)
 
 bool field_refuse(struct http_request *request, const char *field, const char *wanted)
 {
-	http_error(request, 400, field, "cannot use the request: %s is %s; send %s", field,
-		field_get(request, field) ? "invalid" : "missing", wanted);
+	http_error(request, 400, field, "invalid request: %s is %s; use %s", field,
+		field_get(request, field) ? "not valid" : "missing", wanted);
 	return false;
 }
 
@@ -50,7 +50,8 @@ bool field_name(struct http_request *request, const char *key, int also, const c
 	*name = cJSON_GetStringValue(field_get(request, key));
 	return is_lock_name(*name, also) ||
 		field_refuse(request, key,
-			"1 to 128 characters of A-Z a-z 0-9 . _ - that do not begin with . or -");
+			"1 to 128 letters, digits, dots, dashes or underscores, "
+			"and do not begin with a dot or dash");
 }
 
 bool field_seconds(struct http_request *request, const char *key, double *seconds)

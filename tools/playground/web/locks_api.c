@@ -66,7 +66,8 @@ static void why(struct http_request *request)
 	cJSON *job;
 
 	if (!is_lock_name(name, OR_FILE)) {
-		http_error(request, 400, "name", "%s: name is invalid; send a lock's name", what);
+		http_error(request, 400, "name",
+			"%s: name is not valid; use the name of a lock, such as deploy", what);
 		return;
 	}
 	shell_word_append(files, "cat ", entry_path(request, "status", name, ".json", path));
@@ -111,7 +112,7 @@ static void freeze(struct http_request *request)
 		action_reply(request, 200,
 			DESCRIBE(request, files, job_lokt, "freeze", name,
 				duration_word(seconds, word), *reason ? "--reason" : NULL, reason),
-			"%s is frozen for %g s", name, seconds);
+			"Froze %s for %g s.", name, seconds);
 	else if (errno == EINVAL && fd < 0)
 		field_refuse(request, "name", "printable text");
 	else if (errno == EINVAL)
@@ -134,7 +135,7 @@ static void thaw(struct http_request *request)
 	shell_word_append(files, "rm ", entry_path(request, "freezes", name, "", path));
 	if (unlink(path) == 0)
 		action_reply(request, 200, DESCRIBE(request, files, job_lokt, "unfreeze", name),
-			"%s is thawed", name);
+			"Unfroze %s.", name);
 	else if (errno == ENOENT)
 		http_error(request, 404, "name", "%s: %s is not frozen; check the list of freezes",
 			what, name);
@@ -155,7 +156,7 @@ static void break_hold(struct http_request *request)
 	shell_word_append(files, "rm ", entry_path(request, "locks", name, option, path));
 	if (unlink(path) == 0)
 		action_reply(request, 200, DESCRIBE(request, files, "rm", path),
-			"the hold on %s with token %lld is broken", name, token);
+			"Released %s by force (token %lld).", name, token);
 	else if (errno == ESTALE || errno == ENOENT)
 		http_error(request, 409, "token",
 			"%s: no holder of %s has token %lld; check the list of locks", what, name,

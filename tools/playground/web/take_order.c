@@ -62,13 +62,14 @@ static bool order_read(struct http_request *request, struct take_order *order)
 	if (!whole_read(field_get(request, "slots"), 1, SLOTS_MAX, order->slots) ||
 		(*order->slots && order->shared))
 		return field_refuse(
-			request, "slots", "a whole number from 1 to 64, without shared");
+			request, "slots", "a whole number from 1 to 64, and leave out shared");
 	if (!whole_read(field_get(request, "exit"), 0, EXIT_MAX, order->exit))
 		return field_refuse(request, "exit", "a whole number from 0 to 255");
 	if (order->lease &&
 		(needs_guard(order) || *order->slots || order->shared || *order->then ||
 			strchr(order->name, '+')))
-		return field_refuse(request, "lease", "it with only one name and seconds");
+		return field_refuse(
+			request, "lease", "a lease with only a single name and seconds");
 	if (order->lease)
 		duration_word(seconds, order->ttl);
 	snprintf(order->seconds, WORD_SIZE, "%.7g", seconds);
@@ -152,9 +153,8 @@ void take_order_handle(struct http_request *request)
 
 	if (job && *order.every)
 		action_reply(request, 202, job,
-			"node %d starts %s, unless it is held or in its cooldown", node,
-			order.name);
+			"Node %d runs %s, unless it is running or ran recently.", node, order.name);
 	else if (job)
-		action_reply(request, 202, job, "node %d queues for %s and will hold it for %s s",
-			node, order.name, order.seconds);
+		action_reply(request, 202, job, "Node %d asked for %s, to hold it for %s s.", node,
+			order.name, order.seconds);
 }

@@ -8,10 +8,11 @@ const CHANGE_MS = 20000;
 
 /** A request failed. `status` is 0 if no answer came. */
 export class ApiError extends Error {
-	/** @param {string} message @param {number} status */
-	constructor(message, status) {
+	/** @param {string} message @param {number} status @param {string} [field] The member of the request that is at fault. */
+	constructor(message, status, field) {
 		super(message);
 		this.status = status;
+		this.field = field;
 	}
 }
 
@@ -44,9 +45,9 @@ export async function request(method, path, { body, node = cluster?.node_id, ver
 		answer = JSON.parse(await response.text() || '{}');
 	} catch {
 		if (method === 'GET' && moved.aborted) return request(method, path);
-		throw new ApiError(`the request failed: ${origin} did not answer; check whether it took effect, then retry`, 0);
+		throw new ApiError(`The node at ${origin} did not answer. The request may still have taken effect, so check before you try again.`, 0);
 	}
-	if (!response.ok) throw new ApiError(answer.error ?? response.statusText, response.status);
+	if (!response.ok) throw new ApiError(answer.error ?? response.statusText, response.status, answer.field);
 	return answer;
 }
 

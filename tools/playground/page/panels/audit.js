@@ -1,6 +1,8 @@
-// Shows the newest lines of the audit log.
+// Shows the newest entries of the audit log. Each has a sentence, and opens to its JSON.
 /** @import { Line } from '../lib/types.js' */
+import { auditWords, exited } from '../lib/audit-words.js';
 import { find, list, make, show, tinted } from '../lib/dom.js';
+import { capital, clock, number } from '../lib/format.js';
 import { nodeOf, on } from '../lib/live.js';
 import { later } from '../lib/screen.js';
 
@@ -15,11 +17,6 @@ const panel = find(document, '#audit');
 let newest = [];
 let held = false;
 
-/** A holder that exits without closing its lock is pruned too, which is normal. @param {Line} line */
-function toneOf({ event, reason }) {
-	return event === 'auto-prune' && (reason === 'exited' || reason === 'unknown') ? undefined : TONES[event];
-}
-
 /** JavaScript rounds integers above 2^53, such as times in ns. So they pass as strings that begin with NUL. @param {string} text */
 function indented(text) {
 	const quoted = text.replace(/([{,]"\w+":)(\d{16,})/g, '$1"\\u0000$2"');
@@ -29,12 +26,16 @@ function indented(text) {
 /** @param {Line} line */
 function row(line) {
 	const id = nodeOf(line.host);
-	const subject = [line.name ?? line.names?.join('+') ?? line.to ?? line.path, line.reason, line.detail].filter(Boolean).join(' · ');
-	return make('li', { title: indented(line.text) },
-		make('span', {}, `${line.seq}`),
-		tinted(id, id === undefined ? line.host ?? '' : `node ${id}`),
-		make('b', { 'data-tone': toneOf(line) }, line.event),
-		make('span', {}, subject));
+	const words = capital(auditWords(line, id === undefined ? line.host ?? 'Lokt' : `node ${id}`));
+	const summary = make('summary', {},
+		...words.split(/(^Node \d)/).map((part, index) => (index % 2 ? tinted(id, part) : part)),
+		make('small', {},
+			make('span', {}, `#${number(line.seq)}`),
+			make('time', {}, clock(line.ts)),
+			make('b', { 'data-tone': exited(line) ? undefined : TONES[line.event] }, line.event),
+			make('span', {}, `hash ${line.h.slice(0, 8)}`)));
+	summary.onclick = () => hold(true); // New entries would push this one away.
+	return make('li', {}, make('details', {}, summary, make('pre', {}, indented(line.text))));
 }
 
 function render() {
@@ -46,8 +47,12 @@ on('audit', ({ lines }) => {
 	later(panel, render);
 });
 
-find(panel, '.hold').onclick = () => {
-	held = !held;
-	show(panel, '.hold', held ? 'Follow' : 'Hold still');
+/** @param {boolean} wanted */
+function hold(wanted) {
+	held = wanted;
+	show(panel, '.hold', held ? 'Resume' : 'Pause');
+	find(panel, '.hold').classList.toggle('primary', held);
 	render();
-};
+}
+
+find(panel, '.hold').onclick = () => hold(!held);

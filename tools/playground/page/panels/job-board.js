@@ -1,4 +1,4 @@
-// Shows the board of `lokt jobs`, and the buttons that get one watched job into trouble and out again.
+// Shows the table of `lokt jobs`, and the buttons that make one watched job fail and recover.
 import { onClick } from '../lib/action.js';
 import { get, poll, post } from '../lib/api.js';
 import { find, list, make, show, stamp } from '../lib/dom.js';
@@ -22,19 +22,21 @@ const MARKS = { s: '✓', f: '✗', u: '?' };
 const RUN_TONES = { s: 'good', f: 'bad' };
 
 const panel = find(document, '#jobs');
+const unwatched = find(panel, 'input');
 const healthyNodes = () => cluster?.nodes.filter(healthy).map((node) => node.id) ?? [];
 
-/** @param {number|undefined} node @param {object} [members] @param {import('./shell.js').Harmless} [harmless] */
-async function start(node, members, harmless) {
-	log(panel, await post('locks/take', { ...JOB, ...members }, node), node, harmless);
+/** @param {number|undefined} node @param {string} what The terminal's words for it. @param {object} [members]
+ * @param {import('./shell.js').Harmless} [harmless] */
+async function start(node, what, members, harmless) {
+	log(panel, { ...await post('locks/take', { ...JOB, ...members }, node), message: `Node ${node} ${what}.` }, node, harmless);
 	await refresh();
 }
 
 /** Starts the job on each healthy node. Only this step passes --every, so that the cooldown does not refuse the other steps. */
 async function startEverywhere() {
 	const nodes = healthyNodes();
-	if (!nodes.length) throw new Error('cannot start the job: no node is healthy; bring the nodes back first');
-	await Promise.all(nodes.map((node) => start(node, { every: COOLDOWN_SECONDS }, { 2: 'skipped' })));
+	if (!nodes.length) throw new Error('The job cannot start, because no node is healthy. Bring the nodes back first.');
+	await Promise.all(nodes.map((node) => start(node, 'tried to run the job', { every: COOLDOWN_SECONDS }, { 2: 'skipped' })));
 }
 
 /** Posts a cluster action for `node`, and shows the equivalent curl command in the panel's terminal.
@@ -43,7 +45,7 @@ async function order(action, node, body) {
 	const path = `cluster/${action}/${node}`;
 	const origin = cluster ? originOf(cluster.nodes[cluster.node_id]) : location.origin;
 	const { message } = await post(path, body);
-	log(panel, { command: `curl --json '${JSON.stringify(body)}' ${origin}/_playground/${path}` }, node);
+	log(panel, { message, command: `curl --json '${JSON.stringify(body)}' ${origin}/_playground/${path}` }, node);
 	return message;
 }
 
@@ -56,14 +58,14 @@ async function awaitRun(node) {
 		if (lock && nodeOf(lock.holders[0]?.host) === node && !lock.waiters.length) return;
 		await new Promise((resolve) => setTimeout(resolve, 200));
 	}
-	throw new Error(`no node was killed: ${JOB.name} is held or frozen; see the panel of locks`);
+	throw new Error(`No node was killed, because the lock ${JOB.name} is held or frozen. You can release it under Locks.`);
 }
 
 /** Starts a long run on a node other than the page's, and kills that node. */
 async function crash() {
 	const [node] = healthyNodes().filter((id) => id !== cluster?.node_id);
-	if (healthyNodes().length < 3) throw new Error('no node was killed: the cluster would lose its quorum; wait until all three nodes are healthy');
-	await start(node, { seconds: 20 });
+	if (healthyNodes().length < 3) throw new Error('No node was killed, because the cluster would lose its majority. Wait until all three nodes are healthy.');
+	await start(node, 'began a long run', { seconds: 20 });
 	await awaitRun(node);
 	return order('kill', node, { signal: 'KILL' });
 }
@@ -75,9 +77,9 @@ async function acknowledge() {
 
 /** Returns the text and the style of the job's STATE badge. @param {BoardRow} job @returns {[string, string]} */
 function stateOf({ state, trouble, watch }) {
-	const word = { untold: 'no outcome', none: '–' }[state] ?? state;
+	const word = { untold: 'no exit code', none: '–' }[state] ?? state;
 	if (trouble) return [word, 'bad'];
-	return watch?.acked ? ['acked', 'warn'] : [word, state === 'ok' ? 'good' : ''];
+	return watch?.acked ? ['acknowledged', 'warn'] : [word, state === 'ok' ? 'good' : ''];
 }
 
 /** @param {HTMLElement} row @param {BoardRow} job */
@@ -89,19 +91,22 @@ function showJob(row, job) {
 	show(row, '.detail', job.detail);
 }
 
-const showJobs = drawer(panel, (/** @type {{jobs: BoardRow[], current: boolean}} */ { jobs, current }) => {
+const showJobs = drawer(panel, (/** @type {{jobs: BoardRow[], current: boolean}} */ { jobs: all, current }) => {
+	// Every `lokt guard` is a job, so the locks that were taken in the Locks panel would fill the table.
+	const jobs = all.filter((job) => unwatched.checked || job.watch || job.name === JOB.name);
 	jobs.sort((a, b) => Number(b.name === JOB.name) - Number(a.name === JOB.name));
 	list(find(panel, 'tbody'), current ? jobs.slice(0, SHOWN_JOBS) : [], (job) => `${job.name} ${job.uid}`, () => stamp(panel), showJob);
-	if (current) show(panel, '.empty', jobs.length ? '' : 'No job has run yet.', '');
-	else show(panel, '.empty', 'This node is out of its cluster, so it cannot know how the jobs are doing.', 'bad');
+	if (current) show(panel, '.empty', jobs.length ? '' : `No ${unwatched.checked ? '' : 'watched '}job has run yet. Begin with step 1.`, '');
+	else show(panel, '.empty', 'This node cannot reach a majority of the cluster, so it cannot tell how the jobs are doing.', 'bad');
 	show(panel, 'h2', jobs.length > SHOWN_JOBS ? `Jobs (${SHOWN_JOBS} of ${jobs.length})` : 'Jobs');
 });
 const refresh = poll(panel, 1000, async () => showJobs(await get('/_playground/jobs')));
 
+unwatched.onchange = refresh;
 onClick(find(panel, '.everywhere'), startEverywhere);
-onClick(find(panel, '.fail'), () => start(cluster?.node_id, { exit: 3 }));
+onClick(find(panel, '.fail'), () => start(cluster?.node_id, 'began a run that fails', { exit: 3 }));
 onClick(find(panel, '.ack'), acknowledge);
-onClick(find(panel, '.succeed'), () => start(cluster?.node_id));
+onClick(find(panel, '.succeed'), () => start(cluster?.node_id, 'began a run that succeeds'));
 
 on('status', drawer(panel, ({ nodes }) => {
 	const down = nodes.find((node) => node.state !== 'running' && node.state !== 'starting');

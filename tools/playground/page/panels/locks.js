@@ -1,8 +1,9 @@
 // Shows the current locks with their holders and waiters, and the buttons that take, explain, freeze and break a lock.
+/** @import { ApiError } from '../lib/api.js' */
 import { act, onClick } from '../lib/action.js';
 import { get, poll, post } from '../lib/api.js';
 import { find, list, show, stamp, tinted } from '../lib/dom.js';
-import { number } from '../lib/format.js';
+import { capital, number } from '../lib/format.js';
 import { cluster, nodeOf, on } from '../lib/live.js';
 import { healthy } from '../lib/nodes.js';
 import { drawer } from '../lib/screen.js';
@@ -20,12 +21,12 @@ const SHOWN_PROCESSES = 3;
 const ADVICE_ON_OUTPUT = /^ {2}output .*\n( {10}.*\n)*/gm;
 /** The explanation of each kind of hold, and its members of the request. @type {Record<string, [string, (name: string) => object]>} */
 const KINDS = {
-	exclusive: ['One holder at a time. Take it on two nodes: the second waits for its turn.', () => ({})],
-	ttl: ['The hold expires unless its holder renews it in time, so a holder that is stopped cannot block the others.', () => ({ ttl: 3 })],
-	shared: ['Readers hold it together. An exclusive holder waits for all of them.', () => ({ shared: true })],
-	slots: ['Up to two hold it at once, as for two GPUs. The third waits.', () => ({ slots: 2 })],
-	group: ['Takes this lock and "database" together or not at all, so groups never deadlock.', (name) => ({ name: `${name}+database` })],
-	lease: ['A lease needs no process. It outlives its command and even its node, until it expires.', () => ({ lease: true })],
+	exclusive: ['Only one holder can have this lock. Take it on two nodes, and the second waits for the first.', () => ({})],
+	ttl: ['The holder must renew this lock every 3 seconds, so a holder that hangs cannot block the others.', () => ({ ttl: 3 })],
+	shared: ['Any number of readers can hold this lock together. An exclusive request waits until all are done.', () => ({ shared: true })],
+	slots: ['Two holders can have this lock at once, like two jobs on two GPUs. A third one waits.', () => ({ slots: 2 })],
+	group: ['This takes your lock and the lock "database" together or not at all, so it cannot deadlock.', (name) => ({ name: `${name}+database` })],
+	lease: ['A lease is a lock that needs no process. It stays until it expires, even if you kill its node.', () => ({ lease: true })],
 };
 
 const panel = find(document, '#locks');
@@ -34,9 +35,14 @@ const nameField = find(form, 'input[name=lock]');
 const secondsField = find(form, 'input[name=seconds]');
 const kindField = find(form, 'select');
 
+/** Throws a request's error. If the lock's name is invalid, only the error's advice is kept. @param {ApiError} error @returns {never} */
+function adviseOnName(error) {
+	throw error.status === 400 && error.field === 'name' ? new Error(`That is not a valid lock name. ${capital(error.message.split('; ')[1])}.`) : error;
+}
+
 /** @param {string} action @param {object} body @param {number} [node] */
 async function change(action, body, node = cluster?.node_id) {
-	const answer = await post(`locks/${action}`, body, node);
+	const answer = await post(`locks/${action}`, body, node).catch(adviseOnName);
 	log(panel, answer, node);
 	await refresh();
 	return answer.message;
@@ -50,9 +56,9 @@ const explain = (name) => get(`/_playground/locks/why?${new URLSearchParams({ na
 
 /** lokt why exits with 2 if the lock cannot be taken now. @param {string} name */
 async function why(name) {
-	const job = await explain(name);
+	const job = await explain(name).catch(adviseOnName);
 	job.output = job.output.replace(ADVICE_ON_OUTPUT, '');
-	log(panel, job, cluster?.node_id, { 0: 'answered', 2: 'answered' });
+	log(panel, { ...job, message: `Asked whether ${name} can be taken.` }, cluster?.node_id, { 0: 'answered', 2: 'answered' });
 }
 
 /** The node whose mount the terminal's `cd` line shows. @type {number|undefined} */
@@ -70,7 +76,7 @@ async function showMount() {
 async function deadlock() {
 	const nodes = cluster?.nodes.filter(healthy) ?? [];
 	await Promise.all([['left', 'right'], ['right', 'left']].map(([name, then], index) => change('take', { name, then, seconds: 3 }, nodes[index]?.id)));
-	return 'Each job will wait for the lock of the other. Lokt refuses one, so the other finishes';
+	return 'In 2 seconds each job asks for the other’s lock. Lokt refuses one of them, so the other can finish.';
 }
 
 /** A host, as its node. @param {string} host @param {string} [prefix] */
@@ -84,7 +90,7 @@ const more = (processes) => (processes.length > SHOWN_PROCESSES ? `and ${number(
 
 /** @param {Holder} holder */
 const describe = (holder) => [holder.kind === 'lease' ? 'Leased to ' : holder.mode === 'shared' && !holder.slots ? 'Shared by ' : 'Held by ', place(holder.host),
-	holder.names ? ` as ${holder.names.join('+')}` : '', ` for ${number(holder.age_ms / 1000)} s, token ${holder.token}`,
+	holder.names ? ` as ${holder.names.join('+')}` : '', `, taken ${number(holder.age_ms / 1000)} s ago, token ${holder.token}`,
 	holder.remaining_ms === null ? '' : `, expires in ${number(holder.remaining_ms / 1000)} s`, '\n'];
 
 /** @param {HTMLElement} row @param {Lock} lock */
@@ -93,9 +99,9 @@ function showLock(row, { name, holders, waiters, freeze: frozen, cooldown }) {
 	show(row, '.holders', [...holders.slice(0, SHOWN_PROCESSES).flatMap(describe), more(holders)]);
 	show(row, '.queue', [waiters.length ? 'Queue: ' : '',
 		...waiters.slice(0, SHOWN_PROCESSES).map((waiter, index) => place(waiter.host, `${index + 1}. `)), more(waiters)]);
-	show(row, '.frozen', frozen ? `Frozen for ${number(frozen.remaining_ms / 1000)} s${frozen.reason ? ` (${frozen.reason})` : ''}` : '');
-	show(row, '.cooldown', cooldown ? `In a cooldown for ${number(cooldown.remaining_ms / 1000)} s` : '');
-	show(row, '.toggle', frozen ? 'Thaw' : 'Freeze');
+	show(row, '.frozen', frozen ? `Frozen, ${number(frozen.remaining_ms / 1000)} s left${frozen.reason ? ` (${frozen.reason})` : ''}` : '');
+	show(row, '.cooldown', cooldown ? `This job ran recently, so scheduled runs are skipped for ${number(Math.ceil(cooldown.remaining_ms / 1000))} s more.` : '');
+	show(row, '.toggle', frozen ? 'Unfreeze' : 'Freeze');
 	onClick(find(row, '.toggle'), () => (frozen ? change('thaw', { name: frozen.name }) : freeze(name)));
 	find(row, 'button.why').disabled = name === '@all';
 	onClick(find(row, '.why'), () => why(name));
@@ -108,8 +114,8 @@ const showLocks = drawer(panel, (/** @type {{locks: Lock[], freezes: Freeze[], s
 	if (all) locks.push({ name: all.name, holders: [], waiters: [], freeze: all });
 	locks.sort((a, b) => a.name.localeCompare(b.name));
 	list(find(panel, 'ul'), locks.slice(0, SHOWN_LOCKS), (lock) => lock.name, () => stamp(panel), showLock);
-	show(panel, '.empty', stale ? 'This node is out of its cluster. Its processes have lost their locks, and it cannot know who holds any.'
-		: locks.length ? '' : 'No lock is held.', stale ? 'bad' : '');
+	show(panel, '.empty', stale ? 'This node cannot reach a majority of the cluster. Its processes have lost their locks, and it cannot tell who holds any now.'
+		: locks.length ? '' : 'No lock is held. Take one on any node, and it appears here.', stale ? 'bad' : '');
 	show(panel, 'h2', locks.length > SHOWN_LOCKS ? `Locks (${SHOWN_LOCKS} of ${number(locks.length)})` : 'Locks');
 });
 const refresh = poll(panel, () => (find(panel, 'ul').firstChild ? 500 : 1000), async () => {

@@ -1,12 +1,14 @@
-// Draws the terminal of a panel. It shows the shell line for each of the user's actions, newest first, with the output of the
-// command that the node ran. If the panel has the switch "Show lokt commands", each entry starts with the equivalent file
-// operations, which the switch hides.
+// Draws the terminal of a panel. For each of the user's actions, newest first, it shows what was done, the command that the
+// node ran, and its output. If the panel has the switch "Use files instead of lokt", that replaces each command with the
+// equivalent file operations.
+import { act } from '../lib/action.js';
 import { request } from '../lib/api.js';
 import { find, make, show } from '../lib/dom.js';
+import { capital } from '../lib/format.js';
 import { inView } from '../lib/screen.js';
 
 /**
- * @typedef {{command: string, files?: string, job?: number, output?: string, exit?: ?number}} Job
+ * @typedef {{message: string, command: string, files?: string, job?: number, output?: string, exit?: ?number}} Job
  * @typedef {Record<number, string>} Harmless The exit codes that are no failure, each with the word that is shown for it.
  */
 
@@ -55,12 +57,10 @@ function follow(entry, job, node, harmless) {
 	}
 }
 
-/** Returns the line that does the job's work with files alone, and its remarks. @param {Job} job */
+/** Returns the command that does the job's work with files alone, and its remarks. @param {Job} job */
 function withFiles({ files }) {
-	if (!files) return [make('small', {}, 'Files alone have no short line for this. The node ran:')];
-	return [make('code', {}, files),
-		make('small', { class: 'if-lost' }, 'With files alone, the job keeps running after it loses the lock.'),
-		make('small', {}, 'The node ran this instead:')];
+	if (!files) return [make('small', {}, 'This needs the lokt command.')];
+	return [make('code', {}, files), make('small', { class: 'if-lost' }, 'Without lokt, the job keeps running after it loses the lock.')];
 }
 
 /** Adds an entry to the panel's terminal for a command that a node has run or started.
@@ -68,10 +68,23 @@ function withFiles({ files }) {
 export function log(panel, job, node, harmless = {}) {
 	const shell = find(panel, '.terminal ol');
 	const entry = make('li', { 'data-node': node },
-		make('div', { class: 'ran' }, make('span', { class: 'badge' }), clipped(job.command), make('samp', {})));
-	if (panel.querySelector('[role=switch]')) entry.prepend(make('div', { class: 'files' }, ...withFiles(job)));
+		make('div', { class: 'row' }, make('span', { class: 'grow' }, capital(job.message)), make('span', { class: 'badge' })),
+		make('div', { class: 'files' }, ...withFiles(job)),
+		make('div', { class: 'ran' }, clipped(job.command), make('samp', {})));
 	shell.prepend(entry);
 	shell.children[KEPT]?.remove();
 	shell.scrollTop = 0;
 	follow(entry, job, node, harmless);
+}
+
+// Browsers offer the clipboard only on localhost or with TLS. Elsewhere the style sheet still selects a command that is clicked.
+for (const terminal of document.querySelectorAll('.terminal')) {
+	show(terminal, '.copying', navigator.clipboard ? 'Click a command to copy it.' : 'Click a command to select it, then copy it.');
+	terminal.addEventListener('click', ({ target }) => {
+		const code = /** @type {Element} */ (target).closest('code');
+		if (!code || !navigator.clipboard) return;
+		act(code, () => navigator.clipboard.writeText(code.textContent ?? '').then(() => 'Copied the command.', () => {
+			throw new Error('The browser refused to copy the command. It is selected, so copy it with Ctrl-C.');
+		}));
+	});
 }
