@@ -180,7 +180,7 @@ check "the example" "$lib_tree/examples/playground.sh" start --dir "$DIR" \
 cluster_becomes 2 '[.nodes[].health] == ["unhealthy", "healthy", "healthy"]'
 same "the data" kept "$(<"${MOUNTS[2]}/files/note")"
 post 409 1 cluster/restart/0
-told "no supervisor"
+told "has not been started"
 post 200 1 cluster/pause/2
 play 0 status
 told "node 2  paused"

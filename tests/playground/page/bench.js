@@ -20,7 +20,7 @@ try {
 	await Promise.all([page.waitForResponse((reply) => reply.url().includes('events/benchmark') && reply.ok()), click(page, 'Start benchmark')]);
 	await exceeds(page, '#benchmark .rates b', 0);
 	assert.ok(await page.isDisabled('#benchmark .start'));
-	await sees(page, '#items .changes', /an item of the benchmark|summed up/);
+	await sees(page, '#items .changes', /a benchmark item|grouped/);
 	await click(page, 'Refresh');
 	await sees(page, '#toast', 'up to date');
 	await sees(page, '#items .total', /^0 items/);
@@ -50,11 +50,11 @@ try {
 	await page.setViewportSize({ width: 375, height: 700 });
 	await page.waitForFunction(() => document.documentElement.scrollWidth <= 375);
 	await shoot(page, 'bench-phone');
-	await page.setViewportSize({ width: 1280, height: 3200 });
+	await page.setViewportSize({ width: 1280, height: 3400 });
 	await page.fill('#benchmark [name="rate"]', '');
 	await page.fill('#benchmark [name="concurrency"]', '200');
 	await click(page, 'Start benchmark');
-	await sees(page, '#items .changes', /\d changes, summed up/);
+	await sees(page, '#items .changes', /\d changes \(grouped\)/);
 	await shoot(page, 'bench-summed');
 	await click(page, 'Stop', '#benchmark');
 	await sees(page, '#benchmark .state', 'Stopped');

@@ -49,7 +49,7 @@ async function versions(page) {
 	assert.equal(await page.locator('i').count(), 0);
 	await shoot(page, 'editor');
 	await click(page, 'Delete');
-	await click(page, 'Delete for good');
+	await click(page, 'Delete permanently');
 	await sees(other, '.total', /^0 items/);
 	await sees(other, '.changes li', `Deleted ${MARKUP}`);
 	await other.close();

@@ -119,7 +119,7 @@ async function tabs(page) {
 /** A panel out of view is neither loaded nor drawn, and catches up when it comes into view. */
 async function hidden(first) {
 	const page = await open(2, (tab) => tab.setViewportSize({ width: 1280, height: 400 }));
-	await sees(page, '#guard-rate strong', 'a second');
+	await sees(page, '#guard-rate strong', 'per second');
 	const asked = [];
 	page.on('request', (request) => asked.push(request.url()));
 	const lines = await figure(page, '.proof');
@@ -146,7 +146,7 @@ async function phone() {
 		assert.ok(x >= 0 && x + width <= 360, 'the menu shows each link');
 	}
 	await page.tap('nav a[href="#security"]');
-	await sees(page, '#guard-rate strong', 'a second');
+	await sees(page, '#guard-rate strong', 'per second');
 	assert.ok((await page.locator('.top').boundingBox()).height < 60, 'the top bar has one row');
 	await page.tap('#menu');
 	const link = await page.locator('nav').boundingBox();

@@ -28,7 +28,7 @@ async function viewer() {
 	await shoot(page, 'login');
 	await become('viewer');
 	await press('Kill node 1');
-	await sees(page, '#toast', 'viewer may not do this; log in as operator');
+	await sees(page, '#toast', 'not allowed to do this as viewer; log in as operator');
 	await sees(page, '.permissions', /Allowed.*Forbidden.*Forbidden/);
 }
 
@@ -42,12 +42,13 @@ async function operator() {
 	await become('operator');
 	await press('Test rate limit');
 	await sees(page, '#guard-rate', /[1-9]\d* allowed, [1-9]\d* refused/);
+	await sees(page, '#guard-rate .scope', 'after a burst of 90');
 	await exceeds(page, '#guard-rate .refused', 0);
 	await press('Test connection limit');
 	await sees(page, '#guard-connections', '64 allowed, 10 refused');
 	await press('View rules');
 	await deny('127.0.0.9');
-	await sees(page, '#toast', 'operator may not do this; log in as admin');
+	await sees(page, '#toast', 'not allowed to do this as operator; log in as admin');
 }
 
 /** Makes the hang last until the page has met it, however slow the page is. */

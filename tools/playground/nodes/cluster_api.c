@@ -48,7 +48,7 @@ static const char *order_write(int id, enum node_state desired_state, int signal
 	enum node_state state = node_state(id);
 
 	if (!node->supervisor)
-		return "it has no supervisor; run 'lokt demo playground start' with its --node-id";
+		return "it has not been started; run 'lokt demo playground start' with its --node-id, --port and --peers";
 	if (state == NODE_KILLED && desired_state != NODE_RUNNING)
 		return "it is down; restart it first";
 	if (state == NODE_PAUSED && desired_state == NODE_PARTITIONED)
@@ -77,7 +77,8 @@ static void order_await(const struct board_node *node)
 static void order(
 	struct http_request *request, const char *verb, enum node_state desired_state, int signal)
 {
-	const char *text = http_id(request), *why = "the supervisor is busy; try again";
+	const char *text = http_id(request),
+		   *why = "the playground is busy with another action; try again";
 	int id = text[0] - '0', lock;
 
 	if (id < 0 || id >= NODES || text[1]) {
@@ -110,7 +111,7 @@ static void kill_post(struct http_request *request)
 		order(request, "kill", NODE_KILLED, SIGKILL);
 	else
 		http_error(request, 400, "signal",
-			"cannot kill the node: unknown signal; use \"TERM\" or \"KILL\"");
+			"cannot kill the node: the signal is not supported; use \"TERM\" or \"KILL\"");
 }
 
 static void restart_post(struct http_request *request)
@@ -146,7 +147,7 @@ static void election_post(struct http_request *request)
 		next = (next + 1) % NODES;
 	if (!etcd_move_leader(view.leader, view.nodes[next].member.id)) {
 		http_error(request, 503, NULL,
-			"cannot force an election: node %d did not hand over; try again",
+			"cannot force an election: node %d did not give up the leadership; try again",
 			view.leader);
 		return;
 	}

@@ -29,7 +29,7 @@ static bool number_take(struct http_request *request, const char *name, int min,
 	if (cJSON_IsNumber(item) && item->valuedouble == *out && *out >= min && *out <= max)
 		return true;
 	http_error(request, 400, name,
-		"cannot start the mosaic: %s is invalid; use a whole number from %d to %d", name,
+		"cannot start the mosaic: %s is not valid; use a whole number from %d to %d", name,
 		min, max);
 	return false;
 }
@@ -42,13 +42,13 @@ static const char *run_order(struct board_run *run)
 	bool any = false;
 
 	if (board->run.state == RUN_PAINTING)
-		return "one is being painted; stop it or wait for its end";
+		return "a mosaic is already being painted; stop it, or wait until it is finished";
 	for (int id = 0; id < NODES; id++) {
 		run->hosts[id] = view.nodes[id].serves;
 		any |= run->hosts[id];
 	}
 	if (!any)
-		return "no node grants locks; wait, or restart a node that is down";
+		return "no node can grant locks right now; wait, or restart a node that is down";
 	if (folder_remove(AT_FDCWD, board_path(path, MOSAIC_DIR)) ||
 		folder_remove(AT_FDCWD, board_path(path, MOSAIC_LOG)))
 		return "the last run's files cannot be removed; check the playground's directory";
@@ -60,7 +60,7 @@ static const char *run_order(struct board_run *run)
 
 static void start_post(struct http_request *request)
 {
-	const char *why = "the supervisor is busy; try again";
+	const char *why = "the playground is busy with another action; try again";
 	struct board_run run = defaults;
 	cJSON *json;
 	int lock;
@@ -94,14 +94,15 @@ static void stop_post(struct http_request *request)
 
 	if (board->run.state != RUN_PAINTING) {
 		http_error(request, 409, NULL,
-			"cannot stop the mosaic: none is being painted; start one first");
+			"cannot stop the mosaic: no mosaic is being painted; start one first");
 		return;
 	}
 	board->run.stop = true;
 	while (board->run.stop && board->run.state == RUN_PAINTING && monotonic_ms() < end_ms)
 		sleep_ms(10);
 	http_message(request, 200, "The mosaic %s.",
-		monotonic_ms() < end_ms ? "is stopped" : "stops once no node is paused");
+		monotonic_ms() < end_ms ? "was stopped"
+					: "will stop once you resume the paused node");
 }
 
 /* Converts a line of the ledger. Returns NULL if it is not a tile. */

@@ -157,7 +157,8 @@ void storage_snapshot(struct http_request *request)
 	if (why) {
 		unlink(part);
 		http_error(request, 503, NULL,
-			"cannot take a snapshot: %s; check the nodes and the free space", why);
+			"cannot take a snapshot: %s; check that two nodes are running and that the disk has free space",
+			why);
 		return;
 	}
 	json = snapshot_json(strrchr(path, '/') + 1);

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "breaker.h"
+#include "clients.h"
 #include "playground/nodes/board.h"
 #include "playground/web/request.h"
 #include "playground/web/router.h"
@@ -94,6 +95,7 @@ static void stats_get(struct http_request *request)
 	cJSON_AddNumberToObject(json, "allowed", allowed);
 	cJSON_AddNumberToObject(json, "blocked", blocked);
 	blocked_add(cJSON_AddArrayToObject(json, "blocked_ips"));
+	cJSON_AddNumberToObject(json, "burst_seconds", BURST_SECONDS);
 	cJSON_AddItemToObject(json, "settings", settings_json(&settings));
 	http_json(request, 200, json);
 }
@@ -107,7 +109,7 @@ static void settings_change(struct http_request *request)
 
 	if (!settings_merge(&settings, request->body, &fault))
 		http_error(request, 400, fault.field,
-			"cannot change the settings: invalid %s; send %s", fault.field,
+			"cannot change the settings: %s is not valid; use %s", fault.field,
 			fault.wanted);
 	else if (!settings_allow(&settings, request->caller.address) &&
 		(!force || strcmp(force, "1")))

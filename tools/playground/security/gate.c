@@ -132,7 +132,7 @@ static bool within_limits(struct http_request *request, const struct connection 
 			address_text(text, own->address));
 	if (!clients_take(own->address, BUCKET_REQUESTS, rate, rate * BURST_SECONDS))
 		return gate_refuse(request, GUARD_RATE, 429,
-			"%s sends more than %d requests a second; slow down",
+			"%s sends more than %d requests per second; slow down",
 			address_text(text, own->address), rate);
 	return true;
 }
@@ -186,13 +186,13 @@ bool gate_authorize(struct http_request *request, enum http_role needed)
 		return true;
 	if (role != ROLE_NONE)
 		return gate_refuse(request, GUARD_ROLE, 403,
-			"the role %s may not do this; log in as %s", role_name(role),
+			"you are not allowed to do this as %s; log in as %s", role_name(role),
 			role_name(needed));
 	if (!sessions_known())
 		return gate_refuse(request, GUARD_LOGIN, 503,
-			"this node cannot read the sessions yet; try again, or use another node");
+			"this node cannot check logins yet; try again, or use another node");
 	return gate_refuse(request, GUARD_LOGIN, 401,
-		"it has no valid session; log in on the page or at /_playground/security/login");
+		"you are not logged in, or your session has ended; log in on the page or at /_playground/security/login");
 }
 
 void gate_finish(const struct http_request *request)

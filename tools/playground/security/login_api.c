@@ -25,7 +25,7 @@ static void welcome(struct http_request *request, enum http_role role)
 	cJSON *json;
 
 	if (err || (err = session_end(request->caller.session))) {
-		http_mount_error(request, "cannot store the session", err);
+		http_mount_error(request, "cannot save the login", err);
 		return;
 	}
 	json = cJSON_CreateObject();
@@ -43,13 +43,14 @@ static void login(struct http_request *request)
 
 	if (role == ROLE_NONE)
 		http_error(request, 400, "role",
-			"cannot log in: no such role; send viewer, operator or admin");
+			"cannot log in: there is no such role; use viewer, operator or admin");
 	else if (!password)
 		http_error(request, 400, "password",
 			"cannot log in: the password is missing; send it as a string");
 	else if (!clients_take(
 			 request->caller.address, BUCKET_LOGINS, LOGINS_A_SECOND, LOGINS_AT_ONCE))
-		gate_refuse(request, GUARD_RATE, 429, "too many logins; wait a second");
+		gate_refuse(request, GUARD_RATE, 429,
+			"there were too many login attempts; wait a second");
 	else if (!password_matches(role, password))
 		gate_refuse(request, GUARD_LOGIN, 401,
 			"the password is wrong; use the one that was printed for %s", name);
@@ -66,7 +67,7 @@ static void logout(struct http_request *request)
 		return;
 	}
 	set_cookie(request, "", 0);
-	http_message(request, 200, "logged out");
+	http_message(request, 200, "You are logged out.");
 }
 
 static const struct http_route routes[] = {

@@ -80,7 +80,7 @@ static bool rule_parse(struct rule *rule, const cJSON *json)
 static bool rules_parse(struct settings *settings, const cJSON *json, struct settings_fault *fault)
 {
 	snprintf(fault->wanted, sizeof(fault->wanted),
-		"at most %d, each with the action allow or deny and a network such as 127.0.0.9 or 10.0.0.0/8",
+		"at most %d rules, each with the action allow or deny and a network such as 127.0.0.9 or 10.0.0.0/8",
 		RULES_MAX);
 	if (!cJSON_IsArray(json) || cJSON_GetArraySize(json) > RULES_MAX)
 		return false;

@@ -67,7 +67,8 @@ static void run(struct http_request *request, uint32_t source, int requests, int
 	cJSON *json;
 
 	if (pthread_mutex_trylock(&mutex)) {
-		http_error(request, 409, NULL, "cannot run the test: another one runs; try again");
+		http_error(request, 409, NULL,
+			"cannot run the test: another test is running; try again in a few seconds");
 		return;
 	}
 	send_all(&trial, http_options(request)->port);
@@ -103,7 +104,7 @@ void trial_firewall(struct http_request *request)
 		(!address_parse(cJSON_GetStringValue(given), &source) || source <= 0x7f000000u ||
 			source >= 0x7fffffffu))
 		http_error(request, 400, "address",
-			"cannot run the test: it sends only from loopback; give an address such as 127.0.0.9");
+			"cannot run the test: it can only send from a loopback address; use an address such as 127.0.0.9");
 	else
 		run(request, source, 1, 1);
 }
@@ -113,5 +114,6 @@ void trial_circuit(struct http_request *request)
 	int id = http_options(request)->node_id;
 
 	board->nodes[id].hang_ms = monotonic_ms() + HANG_MS;
-	http_message(request, 202, "the mount of node %d hangs for %.1f s", id, HANG_MS / 1000.0);
+	http_message(
+		request, 202, "The mount of node %d now hangs for %.1f s.", id, HANG_MS / 1000.0);
 }

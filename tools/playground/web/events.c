@@ -256,10 +256,10 @@ static void subscribe(struct http_request *request, enum stream stream)
 		id = http_query(request, "last_event_id");
 	if (id && *id && (!request_number(id, &last) || last < 0)) {
 		http_error(request, 400, "last_event_id",
-			"cannot resume the stream: the id is invalid; send the id of an event");
+			"cannot resume the stream: the event id is not valid; use the id of the last event that you received");
 	} else if (!(response = client_new(request, stream, (uint64_t)last + 1))) {
 		http_error(request, 503, NULL,
-			"cannot open the stream: it has too many clients; use another node");
+			"cannot open the stream: this node has too many clients; use another node");
 	} else {
 		limit_buffer(request);
 		reply_send(request, 200, "text/event-stream", response);
@@ -277,7 +277,7 @@ static void get_stream(struct http_request *request)
 		}
 	}
 	http_error(request, 404, NULL,
-		"cannot open the stream: no such name; use cluster, benchmark or replication");
+		"cannot open the stream: there is no stream with that name; use cluster, benchmark or replication");
 }
 
 static bool start(const struct web_options *options)

@@ -31,7 +31,7 @@ static void jobs_show(struct http_request *request)
 
 static void jobs_acknowledge(struct http_request *request)
 {
-	const char *what = "cannot acknowledge the trouble", *name;
+	const char *what = "cannot acknowledge the alert", *name;
 	char files[LINE_SIZE] = "";
 
 	if (!field_name(request, "name", 0, &name))
@@ -50,8 +50,8 @@ static void jobs_acknowledge(struct http_request *request)
 	}
 	cJSON_Delete(job);
 	if (code == CODE_NOT_FOUND)
-		http_error(request, 404, "name",
-			"%s: the cluster remembers no job %s; start it first", what, name);
+		http_error(request, 404, "name", "%s: there is no job named %s; run it first", what,
+			name);
 	else
 		http_mount_error(request, what, EIO);
 }

@@ -66,10 +66,10 @@ void action_start_refuse(struct http_request *request, const char *what, int err
 {
 	if (error == EBUSY)
 		http_error(request, 429, NULL,
-			"%s: node %d runs too many commands; wait until one ends", what,
-			http_options(request)->node_id);
+			"%s: node %d is running too many commands; wait until one ends, or use another node",
+			what, http_options(request)->node_id);
 	else
-		http_error(request, 500, NULL, "%s: %s; check the installation of lokt", what,
+		http_error(request, 500, NULL, "%s: %s; check that lokt is installed", what,
 			strerror(error));
 }
 

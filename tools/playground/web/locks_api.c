@@ -56,7 +56,7 @@ static void show_job(struct http_request *request)
 		http_json(request, 200, job);
 	else
 		http_error(request, 404, NULL,
-			"cannot show the job: this node does not know it; ask the node that ran it");
+			"cannot show the job: this node has no job with that id; ask the node that ran it");
 }
 
 static void why(struct http_request *request)
@@ -126,7 +126,7 @@ static void freeze(struct http_request *request)
 
 static void thaw(struct http_request *request)
 {
-	const char *what = "cannot thaw the lock", *name;
+	const char *what = "cannot unfreeze the lock", *name;
 	char path[PATH_MAX], files[LINE_SIZE] = "";
 
 	if (!field_name(request, "name", OR_FILE | OR_ALL, &name) ||
@@ -137,7 +137,8 @@ static void thaw(struct http_request *request)
 		action_reply(request, 200, DESCRIBE(request, files, job_lokt, "unfreeze", name),
 			"Unfroze %s.", name);
 	else if (errno == ENOENT)
-		http_error(request, 404, "name", "%s: %s is not frozen; check the list of freezes",
+		http_error(request, 404, "name",
+			"%s: %s is not frozen; its freeze may have expired, so list the locks again",
 			what, name);
 	else
 		http_mount_error(request, what, errno);
@@ -159,8 +160,8 @@ static void break_hold(struct http_request *request)
 			"Released %s by force (token %lld).", name, token);
 	else if (errno == ESTALE || errno == ENOENT)
 		http_error(request, 409, "token",
-			"%s: no holder of %s has token %lld; check the list of locks", what, name,
-			token);
+			"%s: no holder of %s has token %lld; it may have been released, so list the locks again",
+			what, name, token);
 	else
 		http_mount_error(request, what, errno);
 }

@@ -129,8 +129,8 @@ bool http_query_number(struct http_request *request, const char *name, long long
 	if (!text || !*text || (request_number(text, value) && *value >= min && *value <= max))
 		return true;
 	http_error(request, 400, name,
-		"cannot read the query: %s is invalid; send a whole number from %lld to %lld", name,
-		min, max);
+		"cannot read the query: %s is not valid; use a whole number from %lld to %lld",
+		name, min, max);
 	return false;
 }
 

@@ -99,10 +99,12 @@ void router_answer(struct http_request *request)
 		site_preflight(request, others);
 	} else if (*others) {
 		http_set_header(request, "Allow", others);
-		http_error(request, 405, NULL, "cannot serve %s: wrong method; use %s",
-			request->path, others);
+		http_error(request, 405, NULL,
+			"cannot answer %s: it does not accept this method; use %s", request->path,
+			others);
 	} else if (strcmp(method, "GET") || !page_serve(request)) {
 		http_error(request, 404, NULL,
-			"cannot serve %s: no such endpoint or file; check the path", request->path);
+			"cannot answer %s: there is no such endpoint or file; check the path",
+			request->path);
 	}
 }

@@ -28,18 +28,18 @@ function verdict(status) {
 	const running = status.nodes.filter((node) => node.state === 'running');
 	const missing = status.nodes.filter((node) => !healthy(node));
 	if (running.length < 2) {
-		return ['bad', 'No majority: changes stop', 'One node cannot know what the others did, so it grants nothing. All committed changes are safe on disk. Bring a node back.'];
+		return ['bad', 'No majority, so changes stop', 'A node on its own cannot know what the others did, so it grants no locks. All committed changes are safe on disk. Bring a node back to continue.'];
 	}
 	if (!status.quorum || status.leader === null) {
-		return ['warn', 'Electing a leader…', 'Only a node that has every committed change can win the vote. Changes wait until then.'];
+		return ['warn', 'Electing a leader…', 'Only a node that has every committed change can win the vote. New changes wait until there is a leader.'];
 	}
 	if (!status.agree || comparison.differs || missing.length > 1) {
 		return ['warn', 'The nodes are comparing logs…', 'A node that is behind fetches the missing changes from the leader.'];
 	}
 	if (missing.length) {
-		return ['warn', 'Two nodes agree. Nothing is lost.', `Each change was on two disks before it counted, so the others have all that node ${missing[0].id} committed. Two of three are a majority, and keep working.`];
+		return ['warn', 'Two nodes agree. Nothing is lost.', `A change is committed once two nodes have saved it, so none was lost with node ${missing[0].id}. The other two are a majority, and keep working.`];
 	}
-	return ['good', 'All three nodes agree', 'Lokt serves locks as files, and each node has its own copy of all of them. A change counts once two have it on disk. Kill any node, even the one that served this page.'];
+	return ['good', 'All three nodes agree', 'Each node has its own copy of all locks. A change is committed once two nodes have saved it, so you can kill any node, even the one that served this page.'];
 }
 
 /** @param {string[]} verdict */
@@ -112,7 +112,7 @@ function showProof() {
 }
 
 const showCluster = drawer(panel, (/** @type {?Status} */ status) => {
-	showVerdict(status ? verdict(status) : ['bad', 'No node answers', 'Run "lokt demo playground start". This page reconnects by itself.']);
+	showVerdict(status ? verdict(status) : ['bad', 'No node answers', 'Start the playground with "lokt demo playground start", and this page will reconnect.']);
 	if (status) list(find(panel, '.nodes'), status.nodes, (node) => `${node.id}`, () => stamp(panel), (card, node) => showCard(card, node, status));
 	showProof();
 });

@@ -23,7 +23,7 @@ function mark(field, error) {
 	return !error;
 }
 
-const checkName = () => mark(name, name.value.trim() ? '' : 'The name is empty; type at least one character.');
+const checkName = () => mark(name, name.value.trim() ? '' : 'The name is empty. Type at least one character.');
 const readMetadata = () => JSON.parse(metadata.value.trim() || '{}');
 
 function checkMetadata() {
@@ -31,14 +31,14 @@ function checkMetadata() {
 		readMetadata();
 		return mark(metadata, '');
 	} catch {
-		return mark(metadata, 'The metadata is not JSON; write it like {"colour": "red"}.');
+		return mark(metadata, 'The metadata is not JSON. Write it like {"colour": "red"}.');
 	}
 }
 
 /** Shows a failed request inside the dialog, which keeps what was typed. @param {any} error */
 function refuse(error) {
 	if (!dialog.open) throw error;
-	show(dialog, '.refusal', error.status === 412 ? 'Nothing was changed: the item has a newer version; load it, then retry.' : capital(error.message));
+	show(dialog, '.refusal', error.status === 412 ? 'Nothing was changed, because someone has saved a newer version. Load it, then try again.' : capital(error.message));
 	find(dialog, '.reload').hidden = error.status !== 412;
 }
 
@@ -50,7 +50,7 @@ async function showPart(item, part, selector, render) {
 }
 
 /** @param {{nodes: {id: number, version: ?number}[]}} answer */
-const copies = ({ nodes }) => nodes.map(({ id, version }) => tinted(id, `Node ${id}: ${version ? `v${version}` : 'not seen'}`));
+const copies = ({ nodes }) => nodes.map(({ id, version }) => tinted(id, `Node ${id}: ${version ? `v${version}` : 'no copy, or no answer'}`));
 
 /** @param {{versions: Item[]}} answer */
 const history = ({ versions }) => versions.toSorted((a, b) => b.version - a.version).map((item) =>
@@ -111,5 +111,5 @@ onClick(find(dialog, '.reload'), () => get(`/api/items/${current?.id}`).then(fil
 onClick(find(dialog, '.delete'), async () => {
 	if (deleting) return send('DELETE', `Deleted ${current?.name}`);
 	deleting = true;
-	show(dialog, '.delete', 'Delete for good');
+	show(dialog, '.delete', 'Delete permanently');
 });

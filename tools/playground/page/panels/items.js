@@ -32,13 +32,13 @@ const isReplicated = (item) => item.replicated || changes.some((change) => chang
 /** @param {HTMLElement} row @param {boolean} [replicated] */
 function showBadge(row, replicated) {
 	show(row, '.badge', replicated ? 'replicated' : 'committed', replicated ? 'good' : 'warn');
-	find(row, '.badge').title = replicated ? 'All three nodes have this version' : 'Safe on a majority; one node has not confirmed this version';
+	find(row, '.badge').title = replicated ? 'All three nodes have this version' : 'Two nodes have saved this version, but the third has not confirmed it yet';
 }
 
 /** @param {HTMLElement} row @param {Change} change */
 function showChange(row, { op, id, version, count: total, replicated }) {
-	const name = names.get(id) ?? (id?.includes(BENCHMARK) ? 'an item of the benchmark' : `item ${id?.slice(0, 8)}`);
-	show(row, '.grow', op ? `${capital(op)}d ${name}${version ? `, v${version}` : ''}` : `${count(total ?? 0, 'change')}, summed up under load`);
+	const name = names.get(id) ?? (id?.includes(BENCHMARK) ? 'a benchmark item' : `item ${id?.slice(0, 8)}`);
+	show(row, '.grow', op ? `${capital(op)}d ${name}${version ? `, v${version}` : ''}` : `${count(total ?? 0, 'change')} (grouped)`);
 	showBadge(row, replicated || shown.some((item) => item.id === id && item.version === version && item.replicated));
 }
 
@@ -72,7 +72,7 @@ async function load() {
 	shown = items;
 	for (const item of items) names.set(item.id, item.name);
 	render();
-	const none = search.value || filter.value ? 'No item matches.' : 'No items yet. Create one: it is stored on all three nodes.';
+	const none = search.value || filter.value ? 'No item matches.' : 'There are no items yet. Create one, and all three nodes store it.';
 	show(panel, '.empty', total ? '' : none);
 	show(panel, '.total', (total > PAGE ? `${number(offset + 1)} to ${number(offset + items.length)} of ` : '') + count(total, 'item'));
 	find(panel, 'button.previous').disabled = offset === 0;
@@ -115,7 +115,7 @@ onClick(find(panel, '.previous'), () => turnTo(offset - PAGE));
 onClick(find(panel, '.next'), () => turnTo(offset + PAGE));
 onClick(find(panel, '.refresh'), async () => {
 	await load();
-	return 'The items are up to date';
+	return 'The items are up to date.';
 });
 find(panel, '.new').onclick = () => edit(null, () => {
 	search.value = filter.value = '';

@@ -7,8 +7,8 @@ import { on } from '../lib/live.js';
 
 /** What each role may do beyond the one before. */
 export const ROLES = {
-	viewer: 'See everything',
-	operator: 'Change items and locks, break nodes, run tests and benchmarks',
+	viewer: 'View everything',
+	operator: 'Change items and locks, kill nodes, and run tests and benchmarks',
 	admin: 'Change limits and IP rules',
 };
 
@@ -22,7 +22,7 @@ const dialog = /** @type {HTMLDialogElement} */ (make('dialog', { id: 'login', '
 	make('label', {}, 'Role', make('select', { name: 'role', autocomplete: 'username' },
 		...Object.keys(ROLES).map((role) => make('option', { value: role }, capital(role))))),
 	make('label', {}, 'Password', make('input', { type: 'password', autocomplete: 'current-password', required: '' })),
-	make('p', { class: 'hint' }, 'The first start printed the passwords in the terminal. For new ones, run ', make('code', {}, 'lokt demo playground passwords'), '.'),
+	make('p', { class: 'hint' }, 'The passwords were printed in the terminal when the playground first started. To get new ones, run ', make('code', {}, 'lokt demo playground passwords'), '.'),
 	make('p', { class: 'error', role: 'alert' }),
 	make('footer', { class: 'row' },
 		make('button', { class: 'primary' }, 'Log in'),
@@ -56,7 +56,7 @@ const refresh = poll(dialog, () => (session && session.role !== 'none' ? 3000 : 
 	if (next.logged_in) show(document, '#account', [capital(next.role), wide(' · Switch or log out')]);
 	else show(document, '#account', [outside ? '' : wide(`${capital(next.role)} · `), 'Log in']);
 	if (outside) show(dialog, '.standing', 'This playground needs a login.');
-	else show(dialog, '.standing', next.logged_in ? `You are logged in as ${next.role}.` : 'On this machine you are an operator without a login.');
+	else show(dialog, '.standing', next.logged_in ? `You are logged in as ${next.role}.` : 'You are on the playground’s own machine, so you are an operator without logging in.');
 });
 
 /** Shows an error in the dialog, which covers the toast. @param {HTMLElement} button @param {string} action @param {object} [body] */

@@ -62,7 +62,7 @@ function showProgress(mosaic) {
 	show(panel, '.count', mosaic.state !== 'idle' ? `${number(mosaic.painted)} of ${number(mosaic.total)} tiles` : '');
 	show(panel, '.painters', mosaic.by_node.map((painted, id) => tinted(id, `Node ${id}: ${number(painted)}`)));
 	show(panel, '.result', Date.now() - advancedAt > STALL_MS
-		? 'The workers wait: the lock is frozen, or a lost node keeps it until its session ends.'
+		? 'The workers are waiting. Either the lock is frozen, or a failed node holds it for about 3 seconds more.'
 		: capital(mosaic.verdict ?? ''));
 }
 

@@ -45,8 +45,8 @@ const refresh = poll(panel, 3000, async () => {
 	show(panel, '.wal', `${bytes(node.wal_bytes)} in ${count(node.wal_files, 'file')}`);
 	show(panel, '.db', bytes(node.db_bytes));
 	show(panel, '.snapshots', last
-		? `${count(snapshots.length, 'snapshot')}. The last, at ${clock(last.ts)}: revision ${number(last.revision)}, ${bytes(last.bytes)} in ${duration(last.took_ms)}.`
-		: 'No snapshot yet. A snapshot saves the whole cluster in one file.');
+		? `${count(snapshots.length, 'snapshot')}. The newest was taken at ${clock(last.ts)}, at revision ${number(last.revision)}. It has ${bytes(last.bytes)}, and took ${duration(last.took_ms)}.`
+		: 'No snapshot yet. A snapshot saves all of the cluster’s data in one file.');
 });
 
 onClick(find(panel, '.snapshot'), async () => {

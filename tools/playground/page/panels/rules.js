@@ -8,18 +8,18 @@ import { find, list, make } from '../lib/dom.js';
  * @typedef {{rules: Rule[]} & Record<string, number>} Settings
  */
 
-const LIMITS = { rate: 'Requests a second', connections: 'Connections', local_rate: 'Requests a second, 127.0.0.1', local_connections: 'Connections, 127.0.0.1' };
+const LIMITS = { rate: 'Requests per second', connections: 'Connections', local_rate: 'Requests per second from 127.0.0.1', local_connections: 'Connections from 127.0.0.1' };
 
 const rules = make('form', {},
 	make('h3', {}, 'IP rules'),
-	make('p', { class: 'hint' }, 'The first rule that matches decides, and other addresses are allowed. An admin’s change applies to all nodes at once.'),
+	make('p', { class: 'hint' }, 'The first rule that matches an address decides. If none matches, the address is allowed. Only an admin can change the rules.'),
 	make('ol', { 'data-empty': 'There are no rules.' }),
 	make('div', { class: 'row' },
 		make('select', { 'aria-label': 'Action' }, make('option', {}, 'deny'), make('option', {}, 'allow')),
 		make('input', { class: 'grow', 'aria-label': 'Address or network', placeholder: '127.0.0.9 or 10.0.0.0/8', required: '' }),
 		make('button', { class: 'add' }, 'Add rule')));
 const limits = make('form', {},
-	make('h3', {}, 'Limits for each address and node'),
+	make('h3', {}, 'Limits per address, on each node'),
 	make('div', { class: 'limits' }, ...Object.entries(LIMITS).map(([name, text]) => make('label', {}, text, make('input', { name, type: 'number', required: '' })))),
 	make('button', {}, 'Apply limits'));
 
@@ -29,7 +29,7 @@ export const editor = make('div', { class: 'settings', hidden: '' }, rules, limi
 /** @param {object} body */
 async function save(body) {
 	showSettings(await request('PUT', '/_playground/security/settings', { body }));
-	return 'the change applies to all nodes';
+	return 'Saved the change on all nodes.';
 }
 
 /** Replaces the rule for a network, in the newest list. @param {string} network @param {Rule[]} added */

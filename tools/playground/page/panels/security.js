@@ -21,11 +21,11 @@ const guard = (name, title, about, test, ...more) => make('article', { id: `guar
 const figure = (name, title) => make('div', {}, make('dt', {}, title), make('dd', { class: name }, '–'));
 
 const guards = {
-	rate: guard('rate', 'Rate limit', 'The test sends a flood of real requests from a spare address.', 'Test rate limit', make('p', { class: 'scope' })),
+	rate: guard('rate', 'Rate limit', 'The test sends more requests than the limit allows, from an unused loopback address.', 'Test rate limit', make('p', { class: 'scope' })),
 	firewall: guard('firewall', 'Firewall', 'The test sends one request from this address.', 'Test firewall',
 		make('input', { 'aria-label': 'Address to test', value: '127.0.0.66' })),
-	connections: guard('connections', 'Anti-DDoS', 'The test opens ten connections more than one address may have.', 'Test connection limit', make('p', { class: 'scope' })),
-	circuit: guard('circuit', 'Circuit breaker', 'The test makes a mount hang. Its circuit opens after 2 s, and that node loses its locks.', 'Test circuit breaker',
+	connections: guard('connections', 'Anti-DDoS', 'The test opens ten more connections than the limit allows.', 'Test connection limit', make('p', { class: 'scope' })),
+	circuit: guard('circuit', 'Circuit breaker', 'Closed is normal. The test makes a node’s mount hang, so after 2 s its circuit opens and it refuses requests at once. That node loses its locks.', 'Test circuit breaker',
 		make('div', { class: 'row' }, ...[0, 1, 2].map((id) => make('span', { class: `badge circuit-${id}` })))),
 };
 const toggle = make('button', { 'aria-expanded': false }, 'View rules');
@@ -66,17 +66,17 @@ function showNodes(nodes) {
 let hung;
 
 const refresh = poll(panel, () => (hung === undefined ? 1000 : 500), async () => {
-	const { allowed, blocked, blocked_by: by, blocked_ips: addresses, nodes, settings } = await get('/_playground/security/stats');
+	const { allowed, blocked, blocked_by: by, blocked_ips: addresses, burst_seconds: burst, nodes, settings } = await get('/_playground/security/stats');
 	show(panel, '.allowed', number(allowed));
 	show(panel, '.blocked', number(blocked));
 	show(panel, '.addresses', number(addresses.length));
 	find(panel, '.addresses').dataset.list = addresses.join(', ');
 	for (const [name, card] of Object.entries(guards)) show(card, '.refused', `${number(by[name])} refused`, by[name] ? 'warn' : '');
-	show(guards.rate, 'strong', `${number(settings.rate)} a second`);
+	show(guards.rate, 'strong', `${number(settings.rate)} per second`);
 	show(guards.firewall, 'strong', count(settings.rules.length, 'rule'));
 	show(guards.connections, 'strong', count(settings.connections, 'connection'));
-	show(guards.rate, '.scope', `for each address; ${number(settings.local_rate)} for 127.0.0.1`);
-	show(guards.connections, '.scope', `for each address; ${number(settings.local_connections)} for 127.0.0.1`);
+	show(guards.rate, '.scope', `per address, after a burst of ${number(settings.rate * burst)}. 127.0.0.1 may send ${number(settings.local_rate)} per second.`);
+	show(guards.connections, '.scope', `per address. 127.0.0.1 may have ${number(settings.local_connections)}.`);
 	showNodes(nodes);
 	showSettings(settings);
 	showPermissions();
@@ -85,7 +85,7 @@ const refresh = poll(panel, () => (hung === undefined ? 1000 : 500), async () =>
 
 /** Sends a request into the open circuit, and shows the answer. */
 function tryHung() {
-	request('GET', '/_playground/locks', { node: hung }).catch((error) => show(guards.circuit, '.hint', `While it was open: “${error.message}”`));
+	request('GET', '/_playground/locks', { node: hung }).catch((error) => show(guards.circuit, '.hint', `While the circuit was open, the node replied: “${error.message}”`));
 	hung = undefined;
 }
 
@@ -97,22 +97,23 @@ function onTest(card, run) {
 	});
 }
 
-/** @param {string} noun @param {{address: string, sent: number, allowed: number, limited: number, denied: number, took_ms: number}} trial */
-const outcome = (noun, { address, sent, allowed, limited, denied, took_ms: ms }) => (denied ? `An IP rule denies ${address}, which the test sends from.`
-	: `${count(sent, noun)} from ${address} in ${duration(ms)}: ${number(allowed)} allowed, ${number(limited)} refused with 429.`);
+/** @param {string} noun @param {{address: string, sent: number, allowed: number, limited: number, denied: number, took_ms: number}} trial
+ * @param {string} [remark] */
+const outcome = (noun, { address, sent, allowed, limited, denied, took_ms: ms }, remark = '') => (denied ? `The test sends from ${address}, but an IP rule denies that address.`
+	: `${count(sent, noun)} from ${address} in ${duration(ms)}: ${number(allowed)} allowed, ${number(limited)} refused (HTTP 429).${remark}`);
 
-onTest(guards.rate, async () => outcome('request', await post('security/test-rate-limit')));
+onTest(guards.rate, async () => outcome('request', await post('security/test-rate-limit'), ' The allowed ones include the burst.'));
 onTest(guards.connections, async () => outcome('connection', await post('security/test-connections')));
 onTest(guards.firewall, async () => {
 	const { address, allowed, limited, denied } = await post('security/test-firewall', { address: find(guards.firewall, 'input').value.trim() });
-	if (denied) return `The request from ${address} was refused with 403.`;
+	if (denied) return `The request from ${address} was refused (HTTP 403).`;
 	return `The request from ${address} ${allowed || limited ? 'passed the firewall' : 'got no answer'}.`;
 });
 onTest(guards.circuit, async () => {
 	const id = cluster?.nodes.find((node) => healthy(node) && node.id !== cluster?.node_id)?.id ?? cluster?.node_id;
 	const { message } = await post('security/test-circuit', {}, id);
 	hung = id;
-	return `${capital(message)}.`;
+	return message;
 });
 toggle.onclick = () => {
 	editor.hidden = !editor.hidden;
