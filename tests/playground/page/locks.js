@@ -57,7 +57,7 @@ async function files(page) {
 	await sees(page, '#shell [data-node="1"] .if-lost:visible', 'keeps running');
 	await shootWidths(page, 'locks');
 	await paste(`${cd} && ( sleep 0.1; exit ) 9>locks/normal`);
-	await sees(page, '#audit li:not(:has([data-tone]))', /released normal.*(auto-prune|release)/);
+	await sees(page, '#audit li:not(:has([data-tone]))', /released the lock normal.*(auto-prune|release)/);
 	await paste(`${cd} && : >files/dated && touch -d @1700000000.123456789 files/dated`);
 	await page.click('#audit li:has-text("1700000000123456789") summary');
 	await sees(page, '#audit pre:visible', '1700000000123456789');
@@ -80,14 +80,14 @@ async function locks(page) {
 	await click(page, 'Break', row('deploy'));
 	await sees(page, row('deploy'), 'Held by node 2');
 	await sees(page, '#shell li[data-node="1"]', 'the hold is lost');
-	await sees(page, '#audit li', /Node 1 lost deploy, because it was released by force.*\d\d:\d\d:\d\d.*force-break.*hash [0-9a-f]{8}/);
+	await sees(page, '#audit li', /Node 1 lost the lock deploy, because it was released by force.*\d\d:\d\d:\d\d.*force-break.*hash [0-9a-f]{8}/);
 	await click(page, 'Pause', '#audit');
 	const freeze = await lineOf(page, 'Freeze', '#locks form');
 	await sees(page, '#shell li', /^Froze deploy for/);
 	await sees(page, row('deploy'), /Frozen, \d+ s left/);
 	await writeFile(`${process.env.MOUNT}/freezes/deploy`, '10m <i>repairs</i>\n');
 	await sees(page, row('deploy'), '<i>repairs</i>');
-	assert.doesNotMatch(await page.textContent('#audit ol'), /freeze/);
+	assert.doesNotMatch(await page.innerText('#audit ol'), /freeze/);
 	await click(page, 'Resume', '#audit');
 	await sees(page, '#audit li', '<i>repairs</i>');
 	const thaw = await lineOf(page, 'Unfreeze', row('deploy'));

@@ -124,13 +124,13 @@ async function hidden(first) {
 	page.on('request', (request) => asked.push(request.url()));
 	const lines = await figure(page, '.proof');
 	await promisify(execFile)('bash', ['-c', ': >"$MOUNT/locks/unseen"']);
-	await sees(first, '#audit li', /took unseen.*acquire/);
+	await sees(first, '#audit li', /took the lock unseen.*acquire/);
 	await exceeds(page, '.proof', lines + 1);
 	for (let turn = 0; turn < 2; turn++) await page.waitForRequest(/mosaic/);
 	assert.doesNotMatch(await page.textContent('#audit'), /unseen/);
 	assert.deepEqual(asked.filter((url) => /stats|items|benchmark/.test(url)), []);
 	await page.click('nav a[href="#audit"]');
-	await sees(page, '#audit li', /took unseen.*acquire/);
+	await sees(page, '#audit li', /took the lock unseen.*acquire/);
 	await page.close();
 }
 

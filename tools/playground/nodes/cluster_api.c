@@ -97,7 +97,7 @@ static void order(
 	}
 	if (id != own_id)
 		order_await(&board->nodes[id]);
-	http_message(request, 200, "Node %d is %s.", id, node_state_name(node_state(id)));
+	http_message(request, 200, "Node %d is now %s.", id, node_state_name(node_state(id)));
 }
 
 static void kill_post(struct http_request *request)

@@ -30,14 +30,14 @@ export function auditWords(line, node) {
 	const end = line.exit ? `, and its command exited with ${line.exit}` : '';
 	if (event in FILE_VERBS) return fileWords(line, node);
 	switch (exited(line) ? 'release' : event) {
-	case 'acquire': return `${node} took ${name}`;
-	case 'release': return `${node} released ${name}${end}`;
-	case 'renew': return `${node} renewed ${name}`;
+	case 'acquire': return `${node} took the lock ${name}`;
+	case 'release': return `${node} released the lock ${name}${end}`;
+	case 'renew': return `${node} renewed the lock ${name}`;
 	case 'outcome': return `${node} reported the result of ${name}${end}`;
-	case 'deny': return `${node} was refused ${name}, because ${line.cooldown ? 'the job ran recently' : REFUSALS[reason] ?? reason}`;
-	case 'force-break': return `${node} lost ${name}, because it was released by force`;
-	case 'stale-break': return `${node} lost ${name}, because it expired`;
-	case 'auto-prune': return `${node} lost ${name}, because ${reason === 'gone' ? 'the node left the cluster' : 'its process ended'}`;
+	case 'deny': return `${node} did not get the lock ${name}, because ${line.cooldown ? 'the job ran recently' : REFUSALS[reason] ?? reason}`;
+	case 'force-break': return `${node} lost the lock ${name}, because it was released by force`;
+	case 'stale-break': return `${node} lost the lock ${name}, because it expired`;
+	case 'auto-prune': return `${node} lost the lock ${name}, because ${reason === 'gone' ? 'the node left the cluster' : 'its process ended'}`;
 	case 'freeze': return `The lock ${name} was frozen${detail ? ` (${detail})` : ''}`;
 	case 'unfreeze': return `The lock ${name} was unfrozen`;
 	case 'thaw': return `The freeze on ${name} expired`;

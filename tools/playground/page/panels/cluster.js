@@ -39,7 +39,7 @@ function verdict(status) {
 	if (missing.length) {
 		return ['warn', 'Two nodes agree. Nothing is lost.', `A change is committed once two nodes have saved it, so none was lost with node ${missing[0].id}. The other two are a majority, and keep working.`];
 	}
-	return ['good', 'All three nodes agree', 'Each node has its own copy of all locks. A change is committed once two nodes have saved it, so you can kill any node, even the one that served this page.'];
+	return ['good', 'All three nodes agree', 'Lokt’s locks are files, and each node has a copy of them all. A change is committed once two nodes have saved it. Kill any node, even the one that served this page.'];
 }
 
 /** @param {string[]} verdict */
