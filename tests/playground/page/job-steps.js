@@ -14,12 +14,6 @@ async function jobs(page) {
 	assert.equal(await page.locator(`${lines} [data-tone="bad"]`).count(), 0);
 	await sees(page, lines, 'guard backup --try --every');
 
-	await page.request.post(`${urls[0]}/_playground/locks/take`, { data: { name: 'unwatched', seconds: 0.01 }, failOnStatusCode: true });
-	await page.getByLabel('Show unwatched jobs').check();
-	await sees(page, '#jobs tr', 'unwatched');
-	await page.getByLabel('Show unwatched jobs').uncheck();
-	await page.waitForSelector('#jobs tr[data-key^="unwatched "]', { state: 'detached' });
-
 	await click(page, 'Make the job fail');
 	await sees(page, `${row} .runs`, /^✓✗$/);
 	assert.deepEqual(await page.$$eval(`${row} .runs span`, (runs) => runs.map((run) => run.dataset.tone)), ['good', 'bad']);
@@ -48,4 +42,13 @@ async function jobs(page) {
 	await agreed(page);
 }
 
-export default { jobs };
+/** A lock that was taken as in the Locks panel is listed only on request. */
+async function unwatched(page) {
+	await page.request.post(`${urls[0]}/_playground/locks/take`, { data: { name: 'unwatched', seconds: 0.01 }, failOnStatusCode: true });
+	await page.getByLabel('Show unwatched jobs').check();
+	await sees(page, '#jobs tr', 'unwatched');
+	await page.getByLabel('Show unwatched jobs').uncheck();
+	await page.waitForSelector('#jobs tr[data-key^="unwatched "]', { state: 'detached' });
+}
+
+export default { jobs, unwatched };
