@@ -70,7 +70,7 @@ async function locks(page) {
 	await choose(page, 'deploy', 'exclusive');
 	await click(page, 'Take on node 1');
 	await sees(page, row('deploy'), 'Held by node 1');
-	await sees(page, '#shell li', 'Node 1 asked for deploy');
+	await sees(page, '#shell li', 'Node 1 asked for the lock deploy');
 	await click(page, 'Take on node 2');
 	await sees(page, row('deploy'), 'Queue: 1. node 2');
 	const why = await lineOf(page, 'Explain', row('deploy'));

@@ -154,7 +154,12 @@ void take_order_handle(struct http_request *request)
 	if (job && *order.every)
 		action_reply(request, 202, job,
 			"Node %d runs %s, unless it is running or ran recently.", node, order.name);
+	else if (job && *order.then)
+		action_reply(request, 202, job,
+			"Node %d asked for the lock %s, and then asks for %s too.", node,
+			order.name, order.then);
 	else if (job)
-		action_reply(request, 202, job, "Node %d asked for %s, to hold it for %s s.", node,
-			order.name, order.seconds);
+		action_reply(request, 202, job,
+			"Node %d asked for the lock %s, to hold it for %s s.", node, order.name,
+			order.seconds);
 }

@@ -6,6 +6,8 @@ import { later } from './screen.js';
 const SPAN_MS = 30000;
 /** The height of a row of labels. There is one above the graph and one below. */
 const LABEL_PX = 16;
+/** The width of the scale's labels, which a mark's label keeps clear of. */
+const SCALE_PX = 80;
 const MARKS_KEPT = 100;
 
 /** The value of a colour variable of style.css. @param {string} name */
@@ -108,7 +110,7 @@ export class Graph {
 			const x = xOf(mark.time);
 			const y = 12 * (1 + marks.indexOf(mark) % 3);
 			if (x > width / 2) this.write(mark.label, x - 4, y, 'right', mark.stroke);
-			else this.write(mark.label, x + 4, y, 'left', mark.stroke);
+			else this.write(mark.label, Math.max(SCALE_PX, x + 4), y, 'left', mark.stroke);
 		}
 	}
 
