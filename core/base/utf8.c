@@ -1,6 +1,8 @@
 /* See utf8.h. */
 #include "utf8.h"
 
+#include <string.h>
+
 int32_t utf8_next(const char **text)
 {
 	static const int32_t least[] = {0, 0x80, 0x800, 0x10000};
@@ -20,12 +22,29 @@ int32_t utf8_next(const char **text)
 	return code;
 }
 
+/* Returns true if the eight bytes at `text` are ASCII. */
+static bool word_is_ascii(const char *text)
+{
+	uint64_t word;
+
+	memcpy(&word, text, sizeof(word));
+	return !(word & 0x8080808080808080);
+}
+
 long utf8_length(const char *text)
 {
+	const char *end = text + strlen(text);
 	long len = 0;
 
-	for (; *text; len++)
-		if (utf8_next(&text) == UTF8_INVALID)
+	while (text < end) {
+		if (end - text >= 8 && word_is_ascii(text)) {
+			text += 8;
+			len += 8;
+		} else if (utf8_next(&text) != UTF8_INVALID) {
+			len++;
+		} else {
 			return -1;
+		}
+	}
 	return len;
 }

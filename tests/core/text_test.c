@@ -122,6 +122,15 @@ static void utf8_is_decoded(void)
 	}
 	CHECK_EQUAL(utf8_length("j\xc3\xbcrgen \xf0\x9f\x94\x92"), 8);
 	CHECK(utf8_length("j\xfcrgen") == -1);
+	/* ASCII is skipped in words of eight bytes, so another byte must be found at each place in a word. */
+	for (size_t at = 0; at < 23; at++) {
+		char text[] = "twenty-four ASCII bytes.";
+
+		text[at] = '\xc3';
+		CHECK(utf8_length(text) == -1);
+		text[at + 1] = '\xbc';
+		CHECK_EQUAL(utf8_length(text), 23);
+	}
 }
 
 /* What messages call a record is what its line does. */
