@@ -10,9 +10,9 @@
 #include "core/base/text.h"
 #include "model.h"
 
-/* The most bytes in one write to the database log, unless a single change is larger. Writes must be small, because each
- * member of etcd keeps the last 6,000 of them in memory. */
-#define LOGFILE_APPEND_MAX (32 * 1024)
+/* The most bytes in one write to the database log. A commit costs far more than its bytes, so larger writes are faster. But
+ * each member of etcd keeps its last 5,000 commits in memory. */
+#define LOGFILE_APPEND_MAX (120 * 1024)
 
 /* The name of the database log's first file, without ".jsonl". Each later file is named by a UUID that begins with the
  * file's sequence number. */

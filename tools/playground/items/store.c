@@ -18,7 +18,9 @@
 #define TRIES_MAX 20
 #define AFRESH_MAX 2
 #define REQUEST_MAX (64 * 1024) /* bytes of a batch with the largest request that model.c allows */
-#define SMALL_LINE 256          /* bytes */
+#define ANY_BATCH (10 * 1024)   /* bytes that a batch may have, whatever its requests are */
+#define MODEST_LINE 1280        /* bytes of a request with a description of about 1 KiB */
+#define OWN_COMMIT_LINES 80 /* with more requests, a batch does not wait for those of other nodes */
 #define LOOK_US 100
 #define TAG_AT 24 /* the last group of a UUID is random enough */
 
@@ -123,7 +125,7 @@ static int lines_commit(const char *lines, size_t len)
 	int err, read_err;
 
 	pthread_mutex_unlock(&mutex);
-	scribing = scribe_ask(&items, lines, len);
+	scribing = batch.count > OWN_COMMIT_LINES ? SCRIBE_UNASKED : scribe_ask(&items, lines, len);
 	pthread_mutex_lock(&mutex);
 	if (scribing == SCRIBE_DONE && result_await())
 		return 0;
@@ -139,12 +141,12 @@ static int lines_commit(const char *lines, size_t len)
 	return *items.successor ? 0 : err ? err : read_err;
 }
 
-/* Returns true if the batch may grow to `len` bytes by one more line. Only small requests are worth a commit for each node.
- * Large ones would outrun the snapshots, and the files would pile up. */
+/* Returns true if the batch may grow to `len` bytes by one more line. Large requests get small batches. They also make the
+ * snapshots large, and faster writes would outrun those, so that the files would pile up. */
 static bool batch_takes(size_t len)
 {
-	return batch.count == 0 || len <= SCRIBE_SHARE ||
-		len <= MIN((size_t)batch.count * SMALL_LINE, LOGFILE_APPEND_MAX);
+	return batch.count == 0 || len <= ANY_BATCH ||
+		len <= MIN((size_t)batch.count * MODEST_LINE, SCRIBE_SHARE);
 }
 
 /* The leading newline ends any unfinished line that another program has left. */

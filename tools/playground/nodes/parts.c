@@ -33,7 +33,7 @@ static void etcd_environment(void)
 			i++;
 	}
 	setenv("GOGC", "400", 1);
-	/* etcd keeps its last 6,000 commits, about 200 MiB. Close to this limit it only collects garbage. */
+	/* etcd keeps its last 5,200 commits, up to about 300 MiB. Close to this limit it only collects garbage. */
 	setenv("GOMEMLIMIT", "350MiB", 1);
 	/* Commits wait for each step of a compaction. An etcd without this setting ignores it. */
 	setenv("ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT", "200", 1);
@@ -57,7 +57,7 @@ static int etcd_main(int id)
 		"--listen-peer-urls", peer, "--initial-advertise-peer-urls", relay,
 		"--initial-cluster=node0=unix://relay:0,node1=unix://relay:1,node2=unix://relay:2",
 		"--election-timeout=500", "--heartbeat-interval=50", "--pre-vote",
-		"--snapshot-count=1000", "--max-wals=2", "--enable-grpc-gateway=false",
+		"--snapshot-count=200", "--max-wals=2", "--enable-grpc-gateway=false",
 		"--logger=zap", "--log-level=error", NULL});
 }
 
