@@ -38,6 +38,7 @@ static const struct {
 #ifdef WITH_ETCD
 	{"etcd", locker_etcd_create},
 	{"commit", locker_commit_create},
+	{"put1k", locker_large_put_create},
 #endif
 	{"none", none_create},
 };

@@ -26,6 +26,7 @@ struct locker {
  *   redis  SET NX PX and a compare-and-delete script; `where` is a port on 127.0.0.1
  *   etcd   Lock and Unlock of etcd's API, under one lease; `where` is a port on 127.0.0.1
  *   commit no lock, but one put in that etcd
+ *   put1k  the same, with a value of 1 KiB
  *   none   no lock at all: what the loop itself costs, and proof that it notices
  */
 struct locker *locker_create(const char *kind, const char *where, const char *name);
@@ -54,3 +55,4 @@ struct locker *locker_unlock_create(const char *dir, const char *name);
 struct locker *locker_redis_create(const char *port, const char *name);
 struct locker *locker_etcd_create(const char *port, const char *name);
 struct locker *locker_commit_create(const char *port, const char *name);
+struct locker *locker_large_put_create(const char *port, const char *name);

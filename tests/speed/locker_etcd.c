@@ -14,6 +14,7 @@
 
 #define PREFIX 5 /* bytes before each message: not compressed, and its length */
 #define LEASE_S 600
+#define LARGE_VALUE 1024 /* bytes */
 #define HEADER(name, value)                                                                        \
 	{                                                                                          \
 		(uint8_t *)(uintptr_t)(name), (uint8_t *)(uintptr_t)(value), strlen(name),         \
@@ -24,7 +25,7 @@ struct etcd {
 	struct locker locker;
 	int fd;
 	nghttp2_session *session;
-	uint8_t request[128];
+	uint8_t request[128 + LARGE_VALUE];
 	size_t len;
 	bool answered, ended;
 	char name[32];
@@ -77,6 +78,7 @@ static int call(struct etcd *etcd, const char *path)
 		HEADER("content-type", "application/grpc"), HEADER("te", "trailers")};
 	uint8_t bytes[4096];
 
+	etcd->request[PREFIX - 2] = (uint8_t)((etcd->len - PREFIX) >> 8);
 	etcd->request[PREFIX - 1] = (uint8_t)(etcd->len - PREFIX);
 	etcd->answered = etcd->ended = false;
 	nghttp2_submit_request(etcd->session, NULL, headers, 6,
@@ -122,6 +124,20 @@ static int etcd_put(struct locker *locker)
 	struct etcd *etcd = (struct etcd *)locker;
 
 	string_put(etcd, 1, etcd->name);
+	return call(etcd, "/etcdserverpb.KV/Put");
+}
+
+/* The value is what the buffer happens to hold, since etcd neither compresses nor compares it. */
+static int etcd_put_large(struct locker *locker)
+{
+	struct etcd *etcd = (struct etcd *)locker;
+
+	string_put(etcd, 1, etcd->name);
+	const size_t tag = etcd->len;
+
+	number_put(etcd, 2, LARGE_VALUE);
+	etcd->request[tag] |= 2; /* makes that number the length of the bytes that follow */
+	etcd->len += LARGE_VALUE;
 	return call(etcd, "/etcdserverpb.KV/Put");
 }
 
@@ -177,6 +193,13 @@ struct locker *locker_etcd_create(const char *port, const char *name)
 struct locker *locker_commit_create(const char *port, const char *name)
 {
 	static const struct locker_ops ops = {etcd_put, nothing, etcd_destroy};
+
+	return etcd_create(port, name, &ops);
+}
+
+struct locker *locker_large_put_create(const char *port, const char *name)
+{
+	static const struct locker_ops ops = {etcd_put_large, nothing, etcd_destroy};
 
 	return etcd_create(port, name, &ops);
 }
