@@ -57,7 +57,7 @@ static bool member_take(struct http_request *request, const cJSON *member, char 
 			return true;
 		}
 		http_error(request, 400, name,
-			CANNOT "%s is invalid; use a whole number from %d to %d", name,
+			CANNOT "%s is not valid; use a whole number from %d to %d", name,
 			numbers[i].least, numbers[i].most);
 		return false;
 	}
@@ -110,11 +110,11 @@ static void handle_start(struct http_request *request)
 	if ((code = self_run(argv)) == CODE_OK)
 		http_json(request, 202, shared_read());
 	else if (code == CODE_HELD)
-		http_error(
-			request, 409, NULL, CANNOT "another is running; wait for it, or stop it");
+		http_error(request, 409, NULL,
+			CANNOT "another one is running; wait until it ends, or stop it");
 	else
 		http_error(request, 500, NULL,
-			CANNOT "the generator failed; read this node's web.log");
+			CANNOT "the load generator did not start; see this node's web.log");
 }
 
 static void handle_status(struct http_request *request)

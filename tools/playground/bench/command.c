@@ -113,7 +113,7 @@ static int claim(void)
 	if (!shared_open())
 		return CODE_ERROR;
 	if (!(current.run = shared_claim())) {
-		say("cannot run the benchmark: another is running; wait, or stop it in the page");
+		say("cannot run the benchmark: another one is running; wait until it ends, or stop it in the page");
 		return CODE_HELD;
 	}
 	enter(BENCH_PREPARING);

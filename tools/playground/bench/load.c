@@ -55,11 +55,11 @@ static void client_fail(const struct load *load, struct client *client, int stat
 	char what[32];
 
 	snprintf(what, sizeof(what), "replied %d", status);
-	snprintf(result->trouble, sizeof(result->trouble), "the last error: node %d %s",
+	snprintf(result->trouble, sizeof(result->trouble), "last error: node %d %s",
 		client->connection.node,
 		status > 0                     ? what
 			: status == REPLY_LATE ? "did not reply in time"
-					       : "lost the connection");
+					       : "could not be reached");
 	result->errors++;
 	client->node = fixture_node(client->connection.node + 1);
 	client->retry_us = load->now_us + RETRY_US;

@@ -53,18 +53,18 @@ static const char *method(const struct plan *plan, char text[METHOD_SIZE])
 		FIXTURE_ITEMS, plan->payload_size, plan->concurrency);
 	if (plan->rate)
 		text_append(text, METHOD_SIZE,
-			"Fixed rate of %" PRIu64
-			" a second: latency counts from the planned arrival.\n",
+			"The target is %" PRIu64
+			" requests per second.\nLatency is measured from each request's planned arrival.\n",
 			plan->rate);
 	else
 		text_append(text, METHOD_SIZE,
-			"Closed loop: a connection sends after each reply; latency counts from sending.\n");
+			"Each connection sends its next request when the reply arrives.\nLatency is measured from sending.\n");
 	if (percent > 0)
 		text_append(
-			text, METHOD_SIZE, "A write counts once a majority has committed it.\n");
+			text, METHOD_SIZE, "A write is complete once two nodes have saved it.\n");
 	if (percent < 100)
-		text_append(text, METHOD_SIZE, "A read is local to its node.\n");
-	text_append(text, METHOD_SIZE, "MB/s counts HTTP bodies.");
+		text_append(text, METHOD_SIZE, "A node answers a read from its own copy.\n");
+	text_append(text, METHOD_SIZE, "MB/s includes only HTTP bodies.");
 	if (sched_getaffinity(0, sizeof(cpus), &cpus) == 0)
 		text_append(text, METHOD_SIZE, " CPUs for nodes and generator together: %d.",
 			CPU_COUNT(&cpus));

@@ -116,7 +116,7 @@ cJSON *shared_read(void)
 		cJSON_ReplaceItemInObject(status, "state", cJSON_CreateString("failed"));
 		cJSON_ReplaceItemInObject(status, "trouble",
 			cJSON_CreateString(
-				"cannot finish the run: the generator has ended; start it again"));
+				"cannot finish the run: the load generator has ended; start the benchmark again"));
 	}
 	return status;
 }

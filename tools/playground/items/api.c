@@ -91,8 +91,8 @@ static bool fields_take(struct http_request *request, const char *what, cJSON *l
 	else if (id && *sent && strcmp(sent, id) != 0)
 		field_error = (struct field_error){"id", "cannot change; leave it out"};
 	else if (fields && !fields->child)
-		field_error =
-			(struct field_error){NULL, "sets no field; send those that are to change"};
+		field_error = (struct field_error){
+			NULL, "has no fields; send the ones that you want to change"};
 	if (field_error.why)
 		http_error(request, 400, field_error.field, "%s: %s %s", what,
 			field_error.field ? field_error.field : "the body", field_error.why);
