@@ -43,8 +43,10 @@ powerless() {
 	setpriv --bounding-set -sys_admin --inh-caps -sys_admin "$@"
 }
 
+# Podman's root may not use mknod(2).
 deviceless() {
-	unshare -m sh -c 'mount -t tmpfs -o mode=755 none /dev && mknod -m 666 /dev/null c 1 3 && exec "$@"' sh "$@"
+	mkdir -p "$T/dev" && : >"$T/dev/null"
+	unshare -m sh -c 'mount --bind /dev/null "$0/null" && mount --rbind "$0" /dev && exec "$@"' "$T/dev" "$@"
 }
 
 nobody=(env "HOME=$T/home" XDG_STATE_HOME= setpriv "--reuid=$user" "--regid=$user" --clear-groups)
