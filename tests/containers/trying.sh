@@ -35,8 +35,8 @@ docker() {
 		shift 2
 	done
 	same "the image" debian:13 "$1"
-	ctr run --rm --seccomp --net-host --cgroup '' --env PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin \
-		"${flags[@]}" --rootfs "$DEBIAN" "${T##*/}" "${@:2}"
+	ctr run --rm --seccomp --allow-new-privs --net-host --cgroup '' \
+		--env PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin "${flags[@]}" --rootfs "$DEBIAN" "${T##*/}" "${@:2}"
 }
 
 checkout_list() {
@@ -62,10 +62,12 @@ done
 chown -R 61001:61001 .
 before=$(checkout_list)
 
+# ctr may never pass on the end of its input, so the script ends with exit.
 line=$("$MANUAL" block lokt-containers.7 /checkout) || fail "the manual has no such line"
 eval "$line" >"$T/said" 2>&1 <<'END' || fail "$(tail -n 40 "$T/said")"
-! grep -rlx "from the host" . || exit
+! grep -rlx "from the host" . || exit 1
 tools/quickstart </dev/null && tools/test </dev/null
+exit
 END
 told VERIFIED
 told " passed, 0 failed"
