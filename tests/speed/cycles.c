@@ -86,7 +86,7 @@ static int usage(void)
 	fprintf(stderr,
 		"usage: cycles KIND WHERE PROCESSES own|one SECONDS WARMUP\n"
 		"Prints cycles a second, and the longest time without a grant in microseconds.\n"
-		"KIND is path, flock, unlock, redis, etcd, commit or none.\n");
+		"KIND is path, flock, unlock, redis, etcd, commit, put1k or none.\n");
 	return EXIT_FAILURE;
 }
 
