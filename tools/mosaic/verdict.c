@@ -103,7 +103,6 @@ void verdict_print(const struct verdict *verdict)
 		return;
 	}
 	band_print(GREEN,
-		str("VERIFIED  %" PRIu64 " tiles, each once%s; hash chain intact", verdict->total,
-			verdict->ordered ? " and in order" : ""));
-	printf("The last hash of the ledger is %.12s.\n", verdict->h);
+		str("VERIFIED  %" PRIu64 " tiles, each once%s; chain intact up to %.12s",
+			verdict->total, verdict->ordered ? " and in order" : "", verdict->h));
 }

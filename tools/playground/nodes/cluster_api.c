@@ -97,11 +97,7 @@ static void order(
 	}
 	if (id != own_id)
 		order_await(&board->nodes[id]);
-	const enum node_state state = node_state(id);
-
-	http_message(request, 200, "Node %d %s %s.", id,
-		state == NODE_RUNNING || state == NODE_STARTING ? "is" : "was",
-		node_state_name(state));
+	http_message(request, 200, "Node %d is %s.", id, node_state_name(node_state(id)));
 }
 
 static void kill_post(struct http_request *request)

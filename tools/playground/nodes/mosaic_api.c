@@ -101,8 +101,7 @@ static void stop_post(struct http_request *request)
 	while (board->run.stop && board->run.state == RUN_PAINTING && monotonic_ms() < end_ms)
 		sleep_ms(10);
 	http_message(request, 200, "The mosaic %s.",
-		monotonic_ms() < end_ms ? "was stopped"
-					: "will stop once you resume the paused node");
+		monotonic_ms() < end_ms ? "is stopped" : "stops once no node is paused");
 }
 
 /* Converts a line of the ledger. Returns NULL if it is not a tile. */

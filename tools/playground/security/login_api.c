@@ -67,7 +67,7 @@ static void logout(struct http_request *request)
 		return;
 	}
 	set_cookie(request, "", 0);
-	http_message(request, 200, "You are logged out.");
+	http_message(request, 200, "logged out");
 }
 
 static const struct http_route routes[] = {
