@@ -197,7 +197,7 @@ static void run_settle(struct run *run)
 	}
 }
 
-/* Keeps the torn picture on the screen, since the long verdict scrolls it away. The key q or a signal ends the wait. */
+/* Keeps the torn picture on the full screen for a moment, before the verdict replaces it. The key q or a signal ends the wait. */
 static void run_linger(struct run *run, const struct ears *ears, struct view *view)
 {
 	const int64_t begun_ms = monotonic_ms();

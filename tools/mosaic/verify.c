@@ -132,7 +132,7 @@ static void whole_judge(struct verify *verify)
 		close(fd);
 	if (verify->lines != verify->total)
 		verdict_break(verify->verdict, INVARIANT_COUNT, VERDICT_NO_TILE,
-			"The ledger has %" PRIu64 " instead of %" PRIu64, verify->lines,
+			"The ledger has %" PRIu64 " lines instead of %" PRIu64, verify->lines,
 			verify->total);
 	for (uint64_t i = 0; i < verify->total; i++)
 		if (!verify->line_of[i])

@@ -61,10 +61,12 @@ static void evidence_take(struct evidence *evidence, const cJSON *event)
 /* ---- the last events ---- */
 
 /* Whether the line is one of the many that a working lock writes and nobody needs to see. Looked
- * at without parsing: there are hundreds a second. */
+ * at without parsing: there are hundreds a second. Timeouts have their own counter, and would
+ * push a kill or a freeze out of the list at once. */
 static bool line_is_routine(const char *line)
 {
-	return strstr(line, "\"event\":\"acquire\"") || strstr(line, "\"event\":\"release\"");
+	return strstr(line, "\"event\":\"acquire\"") || strstr(line, "\"event\":\"release\"") ||
+		strstr(line, "\"reason\":\"timeout\"");
 }
 
 /* Returns the row for an event. That is the newest row if it has the same kind and reason, and else an empty row after it. */

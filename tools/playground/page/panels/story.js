@@ -32,7 +32,7 @@ function tellNodes(old, status) {
 		const left = absent.get(node.id);
 		if (node.state in FAULTS && left === undefined) {
 			absent.set(node.id, old.nodes[node.id].seq);
-			tell('bad', `Node ${node.id}${old.leader === node.id ? ', the leader,' : ''} was ${FAULTS[node.state]}. Its locks are released within about 3 seconds.`);
+			tell('bad', `Node ${node.id}${old.leader === node.id ? ', the leader,' : ''} was ${FAULTS[node.state]}. Its locks, except for leases, are released within about 3 seconds.`);
 			markGraphs(`Node ${node.id} ${FAULTS[node.state]}`, 'bad');
 		} else if (left !== undefined && healthy(node) && status.agree) {
 			absent.delete(node.id);
