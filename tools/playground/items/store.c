@@ -146,7 +146,7 @@ static int lines_commit(const char *lines, size_t len)
 static bool batch_takes(size_t len)
 {
 	return batch.count == 0 || len <= ANY_BATCH ||
-		len <= MIN((size_t)batch.count * MODEST_LINE, SCRIBE_SHARE);
+		len <= MIN((size_t)(batch.count + 1) * MODEST_LINE, SCRIBE_SHARE);
 }
 
 /* The leading newline ends any unfinished line that another program has left. */
