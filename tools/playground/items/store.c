@@ -21,6 +21,7 @@
 #define ANY_BATCH (10 * 1024)   /* bytes that a batch may have, whatever its requests are */
 #define MODEST_LINE 1280        /* bytes of a request with a description of about 1 KiB */
 #define OWN_COMMIT_LINES 80 /* with more requests, a batch does not wait for those of other nodes */
+#define OWN_COMMIT_BYTES (32 * 1024) /* the most that such a batch may have */
 #define LOOK_US 100
 #define TAG_AT 24 /* the last group of a UUID is random enough */
 
@@ -145,8 +146,10 @@ static int lines_commit(const char *lines, size_t len)
  * snapshots large, and faster writes would outrun those, so that the files would pile up. */
 static bool batch_takes(size_t len)
 {
+	const size_t most = batch.count > OWN_COMMIT_LINES ? OWN_COMMIT_BYTES : SCRIBE_SHARE;
+
 	return batch.count == 0 || len <= ANY_BATCH ||
-		len <= MIN((size_t)(batch.count + 1) * MODEST_LINE, SCRIBE_SHARE);
+		len <= MIN((size_t)(batch.count + 1) * MODEST_LINE, most);
 }
 
 /* The leading newline ends any unfinished line that another program has left. */
