@@ -25,7 +25,7 @@ export async function inWindow(page, element) {
 
 async function monitor(page) {
 	await sees(page, '#serving', /^Node 0 · (Leader|Follower)/);
-	for (const id of [0, 1, 2]) await sees(page, card(id), /Healthy\s*Commit\d[^]*Hash of entry [\d,]+[0-9a-f]{8}\s*In sync/);
+	for (const id of [0, 1, 2]) await sees(page, card(id), /Healthy\s*Raft commit\d[^]*Hash of entry [\d,]+[0-9a-f]{8}\s*In sync/);
 	await page.waitForSelector('.card progress[value="100"]');
 	await sees(page, '.latency b', /\d ms/);
 	await sees(page, '.wal', /[1-9].*B in \d+ file/);
