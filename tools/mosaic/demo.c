@@ -121,7 +121,7 @@ static const struct flag flags[] = {
 	{FLAG("verify", FLAG_TEXT, &wish.verify, "DIR", "only check the mosaic in DIR")},
 };
 
-/* What is painted. CODE_OK, or the code to exit with having said why. */
+/* Applies the flags that describe the picture. Returns CODE_OK, or an exit code after a message. */
 static int wish_picture(const struct args *args)
 {
 	if (!grid_parse(&mosaic, wish.grid))

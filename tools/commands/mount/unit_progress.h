@@ -18,7 +18,7 @@ void unit_start_over(bool user, const char *unit);
  * the file `path` its `earlier` text as unit_file_restore() does, and calls unit_start_over(). Returns the rescuer's pid, or -1. */
 pid_t unit_rescuer_fork(bool user, const char *unit, char *path, const char *earlier);
 
-/* Ends the rescuer before it has done anything. Does nothing for -1. */
+/* Kills the process that unit_rescuer_fork() started, so that it restores nothing. Does nothing if `rescuer` is -1. */
 void unit_rescuer_dismiss(pid_t rescuer);
 
 #endif
