@@ -71,12 +71,13 @@ conda_advise() {
 	END
 }
 
-# conda_note DIR: notes that this build may have the compiler, flags and libraries of the active conda environment.
+# conda_note DIR: records the active conda environment in DIR, because the build may use its compiler, flags and libraries.
 conda_note() {
 	[ -z "${CONDA_PREFIX-}" ] || [ ! -d "$1" ] || printf '%s\n' "$CONDA_PREFIX" >"$1/conda-prefix"
 }
 
-# conda_left DIR: this build is from a conda environment that is no longer active. Meson would keep what it found there.
+# conda_left DIR: succeeds if DIR was set up in a conda environment that is no longer active. Meson would keep using that
+# environment's compiler and libraries.
 conda_left() {
 	[ -f "$1/conda-prefix" ] && [ "$(cat "$1/conda-prefix")" != "${CONDA_PREFIX-}" ]
 }
@@ -103,7 +104,8 @@ build_in() {
 		rm -f "$folder/conda-prefix"
 		conda_note "$folder"
 	fi
-	# The user may have configured the folder in this environment.
+	# The user may have run meson setup by hand in this conda environment. Record it on failure, so that the folder is set up
+	# again once the user has left it.
 	(build_step ninja -C "$folder" "$@") || { conda_note "$folder" && exit 1; }
 }
 

@@ -72,8 +72,9 @@ static bool sync_is_wanted(const struct host *host)
 	return host->sync.restarted || host->sync.alarms != engine_alarms(host->engine);
 }
 
-/* Keeps a power failure from hiding that a watched job has failed. After a restart it also renews the note of how far the log
- * is synced, since recovery ignores a note from before the last server's first line. */
+/* Syncs the log after a watched job has failed, so that a power failure cannot hide that. It also syncs once after the server
+ * has restarted. Each sync records how far the log is safe, and recovery ignores such a record from an earlier server. Without
+ * a new one, it would report the lines that a power failure cut off as damage. */
 static void background_sync(struct host *host, uint64_t now_ns)
 {
 	if (!sync_is_wanted(host) || now_ns < host->sync.next_ns)

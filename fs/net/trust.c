@@ -14,7 +14,7 @@
 /* A PEM file, as it was when it last loaded. */
 struct ca_bundle {
 	struct text bytes;
-	STACK_OF(X509_INFO) * entries; /* NULL until then */
+	STACK_OF(X509_INFO) * entries; /* NULL if it has never loaded */
 };
 
 /* Puts an errno into OpenSSL's queue, and returns false. */
@@ -105,8 +105,8 @@ bool trust_file(SSL_CTX *context, const char *path)
 		bundle_add(&bundle, SSL_CTX_get_cert_store(context));
 }
 
-/* Adds what X509_STORE_set_default_paths() does besides the file. These lookups read a CA when a handshake needs it, and
- * the store then keeps that CA for good. So no store may serve two connections. */
+/* Adds OpenSSL's default CA directories, as X509_STORE_set_default_paths() does. OpenSSL reads a CA from them when a handshake
+ * needs it, and then keeps it in the store even if its file is removed. So each connection needs a new store. */
 static bool directories_add(X509_STORE *store)
 {
 	X509_LOOKUP *by_hash = X509_STORE_add_lookup(store, X509_LOOKUP_hash_dir());
@@ -119,7 +119,8 @@ static bool directories_add(X509_STORE *store)
 	return true;
 }
 
-/* The store only verifies etcd. OpenSSL would complete this host's own chain from the context's usual store. */
+/* The CAs go into a separate store that only verifies etcd. If they were in the context's usual store, OpenSSL would also use
+ * them to complete the certificate chain that this host sends. */
 bool trust_system(SSL_CTX *context)
 {
 	static struct ca_bundle bundle;

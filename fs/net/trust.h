@@ -14,7 +14,7 @@ struct ssl_ctx_st; /* OpenSSL's SSL_CTX */
 bool trust_file(struct ssl_ctx_st *context, const char *path);
 
 /* Makes `context` trust the CAs in OpenSSL's default file and directories, or in those that SSL_CERT_FILE and SSL_CERT_DIR
- * name. While the file cannot be loaded, the CAs that it last had count. Returns false if memory is short. */
+ * name. If the file cannot be loaded, the CAs from its last successful load are used. Returns false if memory is short. */
 bool trust_system(struct ssl_ctx_st *context);
 
 #endif

@@ -6,8 +6,8 @@
 #include <stdbool.h>
 
 /* Returns true if this program can read the format of the log in the directory `dir`. Otherwise prints a message that
- * names `path`, and returns false. Changes nothing in the directory. A cluster host's copy of the log has no state, so
- * it passes even if the start of a file cannot be read. */
+ * names `path`, and returns false. Changes nothing in the directory. On a cluster host, a file whose start cannot be read
+ * is skipped, because the locks are restored from etcd and not from this log. */
 bool format_check(int dir, const char *path);
 
 #endif

@@ -16,7 +16,7 @@
 #include "output.h"
 #include "system.h"
 
-/* The nearest directory that exists, on the way to a demo's own. */
+/* The demo's directory if it exists, or else its nearest ancestor that does. */
 struct foothold {
 	char path[PATH_MAX];
 	bool in_mount; /* true if it is in a Lokt mount */
@@ -90,7 +90,8 @@ static const char *mount_objection(const struct foothold *foothold, const struct
 	return err ? "the demo cannot create its files" : NULL;
 }
 
-/* A directory from an earlier run is kept even if it is not writable, so that no command turns to another playground. */
+/* Returns true if the demo should use `dir` rather than the user's home. Outside a Lokt mount, an existing `dir` is accepted even
+ * if it is not writable. A playground may be running there, and `stop` or `clean` must not act on the one in the home instead. */
 static bool dir_suits(const char *dir, const struct demo_needs *needs)
 {
 	const struct foothold foothold = foothold_find(dir);

@@ -1,4 +1,5 @@
-/* See json_exact.h. The digits are in the number's `valuestring`, which cJSON copies and frees for an item of any type. */
+/* See json_exact.h. A large integer's original digits are kept in its item's `valuestring`, which cJSON copies and frees for an
+ * item of any type. */
 #include "json_exact.h"
 
 #include <math.h>
@@ -44,7 +45,8 @@ static const char *number_find(const char *at)
 	return at;
 }
 
-/* Walks the tree and its text together, since both have the numbers in the same order. False: no memory. */
+/* Copies each large integer's digits from the JSON text at `at` into its item. The tree and the text have their numbers in the
+ * same order, so it walks both together. Returns false if memory is short. */
 static bool digits_keep(cJSON *item, const char **at)
 {
 	for (cJSON *child = item->child; child; child = child->next)
@@ -69,7 +71,7 @@ cJSON *json_parse_exact(const char *text)
 	return NULL;
 }
 
-/* Makes each large integer a raw item, which cJSON prints as it is. False: no memory. */
+/* Makes each large integer a raw item, which cJSON prints as it is. Returns false if memory is short. */
 static bool digits_expose(cJSON *item)
 {
 	char digits[32];

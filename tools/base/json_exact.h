@@ -8,8 +8,9 @@
 
 #include <cjson/cJSON.h>
 
-/* Parses one JSON value, which the caller deletes. A large integer also keeps its digits for json_format(), even in a
- * copy, so replace such a number instead of setting it. Returns NULL for any other text, or with errno ENOMEM. */
+/* Parses one JSON value, which the caller deletes. Returns NULL if `text` is not exactly one value, or with errno ENOMEM.
+ * A large integer keeps its original digits, even in a copy, and json_format() prints those. So to change such a number,
+ * replace its item: cJSON_SetNumberValue() would leave the old digits. */
 cJSON *json_parse_exact(const char *text);
 
 /* Returns `value` as one line, with every integer in full. The caller frees it with cJSON_free(). Returns NULL if `value`

@@ -67,7 +67,8 @@ static void descriptor_replace(int target, const char *path, int flags)
 	}
 }
 
-/* Returns true once `fd` can be read, or false if monotonic_ms() reaches `end_ms` first. With 0 it leaves the wait to read(2). */
+/* Returns true once `fd` can be read, or false if monotonic_ms() reaches `end_ms` first. If `end_ms` is 0, there is no
+ * deadline, so it returns true at once and read(2) does the waiting. */
 static bool input_await(int fd, int64_t end_ms)
 {
 	struct pollfd input = {.fd = fd, .events = POLLIN};

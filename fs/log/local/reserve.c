@@ -90,8 +90,8 @@ static int file_extend(const struct disk *disk, const char *name, uint64_t size)
 	return err;
 }
 
-/* Creates the empty file of rule 5 in reserve.h. Only XFS needs it, but that may lie below NFS or an overlay. A failure is no
- * error. */
+/* Creates the empty file of rule 5 in reserve.h. Only XFS needs it, but it is made everywhere, because NFS or an
+ * overlay may hide an XFS. A failure is ignored. */
 static void long_name_make(const struct disk *disk)
 {
 	char name[NAME_MAX + 1];

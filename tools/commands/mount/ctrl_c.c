@@ -38,8 +38,8 @@ enum patience ctrl_c_patience(void)
 	return (enum patience)patience;
 }
 
-/* A program inherits ignored signals. So it survives the second signal that timeout(1) or a closed terminal sends to the whole
- * process group. */
+/* timeout(1) or a closed terminal sends a second signal to the whole process group, which would kill the program that undoes our
+ * change. A program inherits ignored signals, so ignoring them here protects it. */
 static void signals_ignore(void)
 {
 	for (size_t i = 0; i < NUMBERS; i++)

@@ -17,12 +17,12 @@ void ctrl_c_defer(void);
 /* Returns what the signals since ctrl_c_defer() ask for. */
 enum patience ctrl_c_patience(void);
 
-/* Runs a program, and returns true if it succeeds. `quiet` discards its errors. Once the patience is over, this waits for a
+/* Runs a program, and returns true if it succeeds. `quiet` discards its errors. After PATIENCE_OVER, this waits for a
  * second at most, and further signals do not end the program. */
 bool ctrl_c_call(const char *const argv[], bool quiet);
 
-/* Runs systemctl in that way with `verb`, and `unit` unless that is NULL. `user` selects the user's systemd. Ctrl-C ends only
- * systemctl, while systemd continues. So after the first Ctrl-C this waits for the outcome again. */
+/* Runs systemctl through ctrl_c_call(), with `verb`, and `unit` unless that is NULL. `user` selects the user's systemd. Ctrl-C ends
+ * only systemctl, while systemd continues. So after the first Ctrl-C this waits for the outcome again. */
 bool ctrl_c_systemctl(bool user, const char *verb, const char *unit, bool quiet);
 
 /* Stops catching them. If a signal has come and the change was `undone`, that signal now ends this process. */

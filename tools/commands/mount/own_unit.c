@@ -46,7 +46,7 @@ struct own_unit {
 	char link[PATH_MAX]; /* enables it */
 	char request[PATH_MAX];
 	char self[PATH_MAX]; /* this program */
-	bool was_starting;   /* before this command, so a failure must not stop the unit */
+	bool was_starting;   /* systemd was already starting it, so a failure must not stop it */
 };
 
 /* Returns false if the mount point can have no unit. */

@@ -21,8 +21,8 @@
 	"lokt-mount.conf" /* sorts before the override.conf of systemctl edit, which so wins */
 #define STOCK_END "state=%S/lokt/%i $OPTIONS %f"
 #define JOURNAL_TEXT 16384
-/* A stalled journald must not hold up the command. It makes new lines readable before it syncs them, so that wait can be short.
- * Reading gets longer, since a large journal on a cold disk is slow. */
+/* A stalled journald must not hold up the command. It makes new lines readable before it syncs them, so the wait for
+ * `journalctl --sync` can be short. Reading gets more time, since a large journal on a cold disk is slow. */
 #define JOURNAL_SYNC_MS 2000
 #define JOURNAL_READ_MS 15000
 
@@ -198,7 +198,8 @@ static const char *sequel_of(const struct unit_attempt *attempt)
 }
 
 /* Prints from the unit's journal why it has not `started`, or else the daemon's warnings about earlier locks. If this command
- * has chosen the options, any other state directory was asked for or has had its warning. */
+ * has set the options, it leaves out the warning about a changed state directory, because the user either asked for that
+ * change or has been warned already. */
 static void journal_repeat(const struct unit_attempt *attempt, struct timespec since, bool started)
 {
 	char from[48], match[UNIT_ROOM + 16], said[JOURNAL_TEXT] = "", *rest = said;
@@ -222,7 +223,8 @@ static void journal_repeat(const struct unit_attempt *attempt, struct timespec s
 		say("%s does not start%s: %s", attempt->unit, sequel_of(attempt), cause);
 }
 
-/* Restarts the unit. If that fails with the command's own options or is cancelled, it stops a unit that was not starting. */
+/* Restarts the unit. If the restart is cancelled, or fails with options that this command has set, the unit is stopped. A unit that
+ * systemd was already trying to start is left to keep trying. */
 static bool unit_restart(const struct unit_attempt *attempt)
 {
 	struct timespec since;

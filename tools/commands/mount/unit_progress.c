@@ -39,8 +39,8 @@ void unit_start_over(bool user, const char *unit)
 	ctrl_c_call(ARGV("sh", "-c", steps, user ? "--user" : "--system", unit), true);
 }
 
-/* The rescuer leaves the process group, which timeout(1) kills as a whole. It inherits the lock of lokt mount, so the next such
- * command waits for it. */
+/* The rescuer leaves the process group, which timeout(1) kills as a whole. It inherits the flock on lokt-mount.lock, so the
+ * next `lokt mount` waits until it has finished. */
 pid_t unit_rescuer_fork(bool user, const char *unit, char *path, const char *earlier)
 {
 	const pid_t parent = getpid(), rescuer = fork();

@@ -18,7 +18,7 @@ int flow_columns(const struct flow *flow);
 /* Ends the current line if it has an entry, and leaves `air` lines empty. */
 void flow_break(struct flow *flow, int air);
 
-/* Draws a label, the text after it, and `right` at the right end, without its first words if it does not fit. */
+/* Draws one entry: `label`, then `text`, and `right` at the right edge. If `right` does not fit, its first words are dropped. */
 void flow_entry(
 	struct flow *flow, enum tint tint, const char *label, const char *text, const char *right);
 

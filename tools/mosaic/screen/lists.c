@@ -12,7 +12,7 @@
 
 #define EVENTS_LEAST 5 /* events to show before the queue gets any space */
 #define QUEUE_LEAST 3  /* lines for the heading, the next waiter and the number of the others */
-#define TALL 22        /* lines from which all events are shown */
+#define TALL 22        /* a box with at least this many lines shows all events */
 
 static enum tint happening_tint(const struct happening *event)
 {
@@ -40,7 +40,7 @@ void lists_draw_events(const struct watch *watch, struct flow *flow, int lines)
 	for (int i = watch->events > most ? watch->events - most : 0; i < watch->events; i++) {
 		const struct happening *event = &watch->last[i];
 		const char *times = MB_CUR_MAX > 1 ? "×" : "x";
-		/* A run of events comes from many processes. */
+		/* A repeated event may come from many processes, so show its count instead of a pid. */
 		const char *right = event->count > 1
 			? str("%s%s", times, amount_text(event->count))
 			: str_if(event->pid > 0, "pid %d", (int)event->pid);

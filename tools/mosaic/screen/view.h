@@ -21,7 +21,7 @@ struct view {
 	/* When the last frame was drawn; 0 before the first frame and after Ctrl-Z. */
 	int64_t drawn_ms;
 	int rows, columns;
-	bool noted; /* the figures had room for the answer to a key */
+	bool noted; /* the side panel had room for the message that answers a key press */
 	bool keys, sampled, paused, help;
 };
 
@@ -36,7 +36,8 @@ void view_close(struct view *view);
 void view_draw(struct view *view);
 
 /* Reads the user's key presses, and handles those that only change the display. Returns 'f' (freeze), 'u' (unfreeze), 'k'
- * (kill the holder) or 'q' (quit) for the caller to handle, 'h' (hosts) if there is only one host, or 0 if no such key was pressed. */
+ * (kill the holder) or 'q' (quit) for the caller to handle, or 0 if no such key was pressed. It also returns 'h' (show the
+ * hosts) if there is only one host, so that the caller can say so. */
 char view_key(struct view *view);
 
 /* Handles Ctrl-Z: restores the terminal and stops the process. After the process continues, view_draw() redraws the

@@ -20,7 +20,8 @@
 #define REQUEST_MAX (64 * 1024) /* bytes of a batch with the largest request that model.c allows */
 #define ANY_BATCH (10 * 1024)   /* bytes that a batch may have, whatever its requests are */
 #define MODEST_LINE 1280        /* bytes of a request with a description of about 1 KiB */
-#define OWN_COMMIT_LINES 80 /* with more requests, a batch does not wait for those of other nodes */
+/* A node appends a batch of more than this many requests itself, instead of sending it to the scribe (see scribe.h). */
+#define OWN_COMMIT_LINES 80
 #define OWN_COMMIT_BYTES (32 * 1024) /* the most that such a batch may have */
 #define LOOK_US 100
 #define TAG_AT 24 /* the last group of a UUID is random enough */
@@ -142,8 +143,9 @@ static int lines_commit(const char *lines, size_t len)
 	return *items.successor ? 0 : err ? err : read_err;
 }
 
-/* Returns true if the batch may grow to `len` bytes by one more line. Large requests get small batches. They also make the
- * snapshots large, and faster writes would outrun those, so that the files would pile up. */
+/* Returns true if the batch may grow to `len` bytes by one more line. A batch grows beyond ANY_BATCH only if its requests
+ * average MODEST_LINE or less. That slows larger requests on purpose: they make the snapshots large, and if writes were faster
+ * than the snapshots, the log's files would pile up. */
 static bool batch_takes(size_t len)
 {
 	const size_t most = batch.count > OWN_COMMIT_LINES ? OWN_COMMIT_BYTES : SCRIBE_SHARE;

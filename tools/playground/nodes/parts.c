@@ -33,7 +33,8 @@ static void etcd_environment(void)
 			i++;
 	}
 	setenv("GOGC", "400", 1);
-	/* etcd keeps its last 5,200 commits, up to about 250 MiB. Close to this limit it only collects garbage. */
+	/* etcd keeps its last 5,200 commits, up to about 250 MiB. The limit must be well above that, or etcd spends all its
+	 * time collecting garbage. */
 	setenv("GOMEMLIMIT", "350MiB", 1);
 	/* Commits wait for each step of a compaction. An etcd without this setting ignores it. */
 	setenv("ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT", "200", 1);

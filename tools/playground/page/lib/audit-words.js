@@ -15,7 +15,7 @@ export const exited = ({ event, reason }) => event === 'auto-prune' && (reason =
 
 /** @param {Line} line @param {string} node */
 function fileWords({ event, path = '' }, node) {
-	// One node writes the items of all, so it need not be the one to which the user sent the change.
+	// The leader usually writes the item changes of all nodes, so `node` may not be the one that got the user's request.
 	if (path.startsWith('files/items/') && event === 'write') return `Item changes were saved (${node} wrote them for the cluster)`;
 	if (path.startsWith('files/items/')) return `${node} ${FILE_VERBS[event]} a file of the item database`;
 	if (path.startsWith('files/sessions/') && event === 'create') return `Someone logged in on ${node}`;

@@ -16,7 +16,7 @@ export const colour = (name) => getComputedStyle(document.documentElement).getPr
 /** @type {{time: number, label: string, stroke: string}[]} */
 const marks = [];
 
-/** Marks this moment in all graphs. @param {string} label @param {string} name The variable of its colour. */
+/** Marks this moment in all graphs. @param {string} label @param {string} name The CSS variable of the mark's colour. */
 export function markGraphs(label, name) {
 	if (marks.push({ time: performance.now(), label, stroke: colour(name) }) > MARKS_KEPT) marks.shift();
 }
@@ -99,7 +99,7 @@ export class Graph {
 		});
 	}
 
-	/** The labels take turns in three rows, because an election follows a kill within a few pixels.
+	/** The labels rotate through three rows, or they would overlap: an election follows a kill within a few pixels.
 	 * @param {typeof marks} shown @param {(time: number) => number} xOf @param {number} width @param {number} height */
 	drawMarks(shown, xOf, width, height) {
 		for (const { time, stroke } of shown) {

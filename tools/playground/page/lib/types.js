@@ -30,7 +30,7 @@
 /**
  * @typedef {{seq: number, ts: string, event: string, prev: string, h: string, host?: string, name?: string, names?: string[],
  *   path?: string, to?: string, reason?: string, detail?: string, exit?: number, cooldown?: number, text: string}} Line
- *   One entry of the audit log, which `text` has unparsed.
+ *   One entry of the audit log. `text` is its original JSON.
  * @typedef {{id: string, name: string, description: string, status: string, metadata: unknown, version: number,
  *   updated_at: string, replicated?: boolean}} Item
  * @typedef {{event: 'item'|'items'|'reconnect', serial: number, time: number, op?: string, id?: string, version?: number, count?: number,

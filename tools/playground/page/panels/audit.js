@@ -1,4 +1,4 @@
-// Shows the newest entries of the audit log. Each has a sentence, and opens to its JSON.
+// Shows the newest entries of the audit log. Each is shown as a sentence, and a click on it reveals its JSON.
 /** @import { Line } from '../lib/types.js' */
 import { auditWords, exited } from '../lib/audit-words.js';
 import { find, list, make, show, tinted } from '../lib/dom.js';
@@ -17,7 +17,8 @@ const panel = find(document, '#audit');
 let newest = [];
 let held = false;
 
-/** JavaScript rounds integers above 2^53, such as times in ns. So they pass as strings that begin with NUL. @param {string} text */
+/** Indents a JSON text. JSON.parse() would round integers above 2^53, such as times in ns. So long integers are first turned
+ * into strings that begin with NUL, and turned back afterwards. @param {string} text */
 function indented(text) {
 	const quoted = text.replace(/([{,]"\w+":)(\d{16,})/g, '$1"\\u0000$2"');
 	return JSON.stringify(JSON.parse(quoted), null, 1).replace(/"\\u0000(\d+)"/g, '$1');

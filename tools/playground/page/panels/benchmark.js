@@ -79,7 +79,7 @@ const showRun = drawer(panel, (/** @type {Run} */ run) => {
 	showFigures(run);
 	const sorted = [...samples].sort(([a], [b]) => a - b);
 	const secs = run.active ? Math.min(run.duration_secs, Math.max(30, run.elapsed_secs)) : run.elapsed_secs;
-	const from = began ?? -secs * 1000; // No mark has a negative time.
+	const from = began ?? -secs * 1000; // If the start is unknown, use negative times, so that no fault's mark shows.
 	[rates, tails].forEach((graph, line) => graph.set(sorted.map(([time, values]) => ({ time: from + time * 1000, values: [values[line]] })),
 		{ from, to: from + secs * 1000, labels: ['0 s', `${number(secs)} s`] }));
 });
@@ -91,7 +91,7 @@ function receive(run) {
 	if (run.recent) samples.set(run.elapsed_secs, [run.recent.ops_per_sec, run.recent.latency_ms?.p99 ?? null]);
 	const news = !shown || run.run !== shown.run || (shown.active && run.elapsed_secs >= shown.elapsed_secs);
 	if (news) shown = run;
-	// A status can only be late, so the earliest estimate is the best.
+	// Each status arrives with some delay, so the earliest estimate of the start is the most accurate.
 	if (run.active && run.elapsed_secs) began = Math.min(began ?? Infinity, performance.now() - run.elapsed_secs * 1000);
 	if (shown && (news || samples.size > known)) showRun(shown);
 	follow();

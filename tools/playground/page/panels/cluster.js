@@ -14,7 +14,7 @@ const STATES = { starting: 'Starting', killed: 'Killed', paused: 'Paused', parti
 const TONES = { healthy: 'good', desynced: 'warn', unhealthy: 'bad' };
 /** @type {Record<string, string>} */
 const CURES = { killed: 'Restart', paused: 'Resume', partitioned: 'Rejoin' };
-/** The share of the cards that must be in view for the dock to go. */
+/** The dock is hidden while at least this share of the cards is in view. */
 const CARDS_IN_VIEW = 0.95;
 
 const panel = find(document, '#cluster');
@@ -100,7 +100,8 @@ const showDock = drawer(dock, (/** @type {Status} */ status) => {
 	list(find(dock, 'ul'), status.nodes, (node) => `${node.id}`, () => stamp(dock), (item, node) => showDocked(item, node, status));
 });
 
-/** The stream of entries runs ahead of the nodes' reports, so the count stops at the entry that the cards show. */
+/** Shows how many log entries this browser has checked. Entries arrive before the nodes report them, so those that are newer
+ * than the entry on the cards are not counted yet. */
 function showProof() {
 	const { lines, received, skipped, broken } = audit;
 	const checked = Math.max(0, received - Math.max(0, (lines.at(-1)?.seq ?? 0) - comparison.seq));

@@ -25,7 +25,7 @@ const panel = find(document, '#jobs');
 const unwatched = find(panel, 'input');
 const healthyNodes = () => cluster?.nodes.filter(healthy).map((node) => node.id) ?? [];
 
-/** @param {number|undefined} node @param {string} what The terminal's words for it. @param {object} [members]
+/** @param {number|undefined} node @param {string} what The words that follow "Node N" in the terminal. @param {object} [members]
  * @param {import('./shell.js').Harmless} [harmless] */
 async function start(node, what, members, harmless) {
 	log(panel, { ...await post('locks/take', { ...JOB, ...members }, node), message: `Node ${node} ${what}.` }, node, harmless);

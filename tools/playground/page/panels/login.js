@@ -33,7 +33,7 @@ const logout = find(dialog, '.logout');
 find(document, '.top').append(account);
 document.body.append(dialog);
 
-/** Text that a phone leaves out. @param {string} text */
+/** Wraps text that is hidden on narrow screens. @param {string} text */
 const wide = (text) => make('span', { class: 'wide' }, text);
 
 /** Opens the dialog. @param {string} [role] */
