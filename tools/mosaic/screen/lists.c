@@ -24,9 +24,6 @@ static enum tint happening_tint(const struct happening *event)
 
 	if (event->red)
 		return TINT_BAD;
-	if (strcmp(event->reason, "timeout") ==
-		0) /* expected, so it must not look like a warning */
-		return TINT_PLAIN;
 	for (size_t i = 0; i < sizeof(tints) / sizeof(*tints); i++)
 		if (strcmp(event->kind, tints[i].kind) == 0)
 			return tints[i].tint;
