@@ -123,7 +123,7 @@ table "a holder, a waiter and a freeze" <<EOF
 1 POST $locks/take   | | {"name":"a","seconds":0.05} | 202    |
 0 GET $locks         | |                             | 200... | ${a}["waiters"][0]["owner"] == "node-1"
 0 GET $locks/why?name=a | |                          | 200    | json["exit"] == 2 and "held by node-0" in json["output"]
-0 POST $locks/thaw   | | {"name":"a"}                | 200    |
+0 POST $locks/thaw   | | {"name":"a"}                | 200    | json["message"] == "a is thawed" and json["notice"] == "Unfroze a."
 0 POST $locks/thaw   | | {"name":"a"}                | 404    |
 0 POST $locks/break  | | {"name":"a","token":999999} | 409    |
 EOF

@@ -114,6 +114,5 @@ void trial_circuit(struct http_request *request)
 	int id = http_options(request)->node_id;
 
 	board->nodes[id].hang_ms = monotonic_ms() + HANG_MS;
-	http_message(
-		request, 202, "The mount of node %d now hangs for %.1f s.", id, HANG_MS / 1000.0);
+	http_message(request, 202, "the mount of node %d hangs for %.1f s", id, HANG_MS / 1000.0);
 }

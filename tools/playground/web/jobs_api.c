@@ -45,7 +45,8 @@ static void jobs_acknowledge(struct http_request *request)
 	const double code = cJSON_GetNumberValue(cJSON_GetObjectItem(job, "exit"));
 
 	if (code == CODE_OK) {
-		action_reply(request, 200, job, "Cleared any alert for %s.", name);
+		action_notice(job, "Cleared any alert for %s.", name);
+		action_reply(request, 200, job, "%s is not in trouble now", name);
 		return;
 	}
 	cJSON_Delete(job);

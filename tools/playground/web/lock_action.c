@@ -49,16 +49,32 @@ bool action_is_possible(struct http_request *request, const char *what)
 	return serving;
 }
 
-void action_reply(
-	struct http_request *request, unsigned status, cJSON *job, const char *format, ...)
+static void text_member_add(cJSON *job, const char *name, const char *format, va_list arguments)
 {
-	char message[512];
+	char text[512];
+
+	vsnprintf(text, sizeof(text), format, arguments);
+	cJSON_AddStringToObject(job, name, text);
+}
+
+cJSON *action_notice(cJSON *job, const char *format, ...)
+{
 	va_list arguments;
 
 	va_start(arguments, format);
-	vsnprintf(message, sizeof(message), format, arguments);
+	text_member_add(job, "notice", format, arguments);
 	va_end(arguments);
-	cJSON_AddStringToObject(job, "message", message);
+	return job;
+}
+
+void action_reply(
+	struct http_request *request, unsigned status, cJSON *job, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	text_member_add(job, "message", format, arguments);
+	va_end(arguments);
 	http_json(request, status, job);
 }
 

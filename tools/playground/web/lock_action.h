@@ -23,6 +23,10 @@ void action_start_refuse(struct http_request *request, const char *what, int err
 cJSON *action_run(struct http_request *request, const char *what, const char **argv,
 	const char *files, bool wait);
 
+/* Adds the formatted text to the JSON object `job` as "notice", which the page shows. Returns `job`. Scripts may compare
+ * "message", so only this text may be reworded. */
+cJSON *action_notice(cJSON *job, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
 /* Adds the formatted text to the JSON object `job` as "message", and sends that object as the HTTP reply. */
 void action_reply(struct http_request *request, unsigned status, cJSON *job, const char *format,
 	...) __attribute__((format(printf, 4, 5)));

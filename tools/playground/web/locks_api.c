@@ -110,9 +110,11 @@ static void freeze(struct http_request *request)
 	fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
 	if (fd >= 0 && dprintf(fd, "%s\n", text) > 0)
 		action_reply(request, 200,
-			DESCRIBE(request, files, job_lokt, "freeze", name,
-				duration_word(seconds, word), *reason ? "--reason" : NULL, reason),
-			"Froze %s for %g s.", name, seconds);
+			action_notice(DESCRIBE(request, files, job_lokt, "freeze", name,
+					      duration_word(seconds, word),
+					      *reason ? "--reason" : NULL, reason),
+				"Froze %s for %g s.", name, seconds),
+			"%s is frozen for %g s", name, seconds);
 	else if (errno == EINVAL && fd < 0)
 		field_refuse(request, "name", "printable text");
 	else if (errno == EINVAL)
@@ -134,8 +136,10 @@ static void thaw(struct http_request *request)
 		return;
 	shell_word_append(files, "rm ", entry_path(request, "freezes", name, "", path));
 	if (unlink(path) == 0)
-		action_reply(request, 200, DESCRIBE(request, files, job_lokt, "unfreeze", name),
-			"Unfroze %s.", name);
+		action_reply(request, 200,
+			action_notice(DESCRIBE(request, files, job_lokt, "unfreeze", name),
+				"Unfroze %s.", name),
+			"%s is thawed", name);
 	else if (errno == ENOENT)
 		http_error(request, 404, "name",
 			"%s: %s is not frozen; its freeze may have expired, so list the locks again",
@@ -156,8 +160,10 @@ static void break_hold(struct http_request *request)
 	snprintf(option, sizeof(option), "@token=%lld", token);
 	shell_word_append(files, "rm ", entry_path(request, "locks", name, option, path));
 	if (unlink(path) == 0)
-		action_reply(request, 200, DESCRIBE(request, files, "rm", path),
-			"Released %s by force (token %lld).", name, token);
+		action_reply(request, 200,
+			action_notice(DESCRIBE(request, files, "rm", path),
+				"Released %s by force (token %lld).", name, token),
+			"the hold on %s with token %lld is broken", name, token);
 	else if (errno == ESTALE || errno == ENOENT)
 		http_error(request, 409, "token",
 			"%s: no holder of %s has token %lld; it may have been released, so list the locks again",

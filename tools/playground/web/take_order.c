@@ -138,9 +138,30 @@ static void files_write(char line[LINE_SIZE], const struct take_order *order)
 		text_append(line, LINE_SIZE, "( sleep %s; exit ) 9>locks/%s", order->seconds, spec);
 }
 
-void take_order_handle(struct http_request *request)
+static void order_reply(struct http_request *request, const struct take_order *order, cJSON *job)
 {
 	const int node = http_options(request)->node_id;
+	const char *name = order->name;
+
+	if (*order->every) {
+		action_notice(
+			job, "Node %d runs %s, unless it is running or ran recently.", node, name);
+		action_reply(request, 202, job,
+			"node %d starts %s, unless it is held or in its cooldown", node, name);
+		return;
+	}
+	if (*order->then)
+		action_notice(job, "Node %d asked for the lock %s, and then asks for %s too.", node,
+			name, order->then);
+	else
+		action_notice(job, "Node %d asked for the lock %s, to hold it for %s s.", node,
+			name, order->seconds);
+	action_reply(request, 202, job, "node %d queues for %s and will hold it for %s s", node,
+		name, order->seconds);
+}
+
+void take_order_handle(struct http_request *request)
+{
 	char script[LINE_SIZE], files[LINE_SIZE] = "";
 	struct take_order order = {.then = ""};
 	const char *argv[ARGUMENTS_MAX];
@@ -151,15 +172,6 @@ void take_order_handle(struct http_request *request)
 	files_write(files, &order);
 	cJSON *job = action_run(request, "cannot take the lock", argv, files, false);
 
-	if (job && *order.every)
-		action_reply(request, 202, job,
-			"Node %d runs %s, unless it is running or ran recently.", node, order.name);
-	else if (job && *order.then)
-		action_reply(request, 202, job,
-			"Node %d asked for the lock %s, and then asks for %s too.", node,
-			order.name, order.then);
-	else if (job)
-		action_reply(request, 202, job,
-			"Node %d asked for the lock %s, to hold it for %s s.", node, order.name,
-			order.seconds);
+	if (job)
+		order_reply(request, &order, job);
 }

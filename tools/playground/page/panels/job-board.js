@@ -28,7 +28,7 @@ const healthyNodes = () => cluster?.nodes.filter(healthy).map((node) => node.id)
 /** @param {number|undefined} node @param {string} what The words that follow "Node N" in the terminal. @param {object} [members]
  * @param {import('./shell.js').Harmless} [harmless] */
 async function start(node, what, members, harmless) {
-	log(panel, { ...await post('locks/take', { ...JOB, ...members }, node), message: `Node ${node} ${what}.` }, node, harmless);
+	log(panel, { ...await post('locks/take', { ...JOB, ...members }, node), notice: `Node ${node} ${what}.` }, node, harmless);
 	await refresh();
 }
 
@@ -45,7 +45,7 @@ async function order(action, node, body) {
 	const path = `cluster/${action}/${node}`;
 	const origin = cluster ? originOf(cluster.nodes[cluster.node_id]) : location.origin;
 	const { message } = await post(path, body);
-	log(panel, { message, command: `curl --json '${JSON.stringify(body)}' ${origin}/_playground/${path}` }, node);
+	log(panel, { notice: message, command: `curl --json '${JSON.stringify(body)}' ${origin}/_playground/${path}` }, node);
 	return message;
 }
 

@@ -45,7 +45,7 @@ async function change(action, body, node = cluster?.node_id) {
 	const answer = await post(`locks/${action}`, body, node).catch(adviseOnName);
 	log(panel, answer, node);
 	await refresh();
-	return answer.message;
+	return answer.notice;
 }
 
 /** @param {string} name */
@@ -58,7 +58,7 @@ const explain = (name) => get(`/_playground/locks/why?${new URLSearchParams({ na
 async function why(name) {
 	const job = await explain(name).catch(adviseOnName);
 	job.output = job.output.replace(ADVICE_ON_OUTPUT, '');
-	log(panel, { ...job, message: `Asked whether ${name} can be taken.` }, cluster?.node_id, { 0: 'answered', 2: 'answered' });
+	log(panel, { ...job, notice: `Asked whether ${name} can be taken.` }, cluster?.node_id, { 0: 'answered', 2: 'answered' });
 }
 
 /** The node whose mount the terminal's `cd` line shows. @type {number|undefined} */

@@ -113,7 +113,7 @@ onTest(guards.circuit, async () => {
 	const id = cluster?.nodes.find((node) => healthy(node) && node.id !== cluster?.node_id)?.id ?? cluster?.node_id;
 	const { message } = await post('security/test-circuit', {}, id);
 	hung = id;
-	return message;
+	return `${capital(message)}.`;
 });
 toggle.onclick = () => {
 	editor.hidden = !editor.hidden;

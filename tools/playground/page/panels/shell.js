@@ -4,11 +4,10 @@
 import { act } from '../lib/action.js';
 import { request } from '../lib/api.js';
 import { find, make, show } from '../lib/dom.js';
-import { capital } from '../lib/format.js';
 import { inView } from '../lib/screen.js';
 
 /**
- * @typedef {{message: string, command: string, files?: string, job?: number, output?: string, exit?: ?number}} Job
+ * @typedef {{notice: string, command: string, files?: string, job?: number, output?: string, exit?: ?number}} Job
  * @typedef {Record<number, string>} Harmless The exit codes that are no failure, each with the word that is shown for it.
  */
 
@@ -68,7 +67,7 @@ function withFiles({ files }) {
 export function log(panel, job, node, harmless = {}) {
 	const shell = find(panel, '.terminal ol');
 	const entry = make('li', { 'data-node': node },
-		make('div', { class: 'row' }, make('span', { class: 'grow' }, capital(job.message)), make('span', { class: 'badge' })),
+		make('div', { class: 'row' }, make('span', { class: 'grow' }, job.notice), make('span', { class: 'badge' })),
 		make('div', { class: 'files' }, ...withFiles(job)),
 		make('div', { class: 'ran' }, clipped(job.command), make('samp', {})));
 	shell.prepend(entry);
