@@ -89,6 +89,8 @@ struct cluster_ops {
 	 * `edits` is the number of writes to all files so far. `*turn` starts at 0 for each grant, and the callback may
 	 * keep its progress there. The callback may be NULL if the host has no caches. */
 	bool (*refreshed)(void *context, uint64_t edits, uint64_t *turn);
+	/* Returns 64 random bits. They must differ between two machines that were started from one memory snapshot. */
+	uint64_t (*draw)(void *context);
 };
 
 enum cluster_state {

@@ -4,6 +4,7 @@ cluster_sources = files(
   'follow/backfill.c', 'follow/cluster_meta.c', 'follow/fetch.c', 'follow/follow.c', 'follow/load.c',
   'follow/watch.c',
   'checks/dispute.c', 'checks/restore.c', 'checks/split.c',
+  'session/authorship.c',
   'session/beat.c', 'session/beat_scan.c', 'session/commit.c', 'session/elders.c', 'session/flight.c', 'session/gone.c',
   'session/join.c', 'session/join_sync.c', 'session/load_beat.c', 'session/notices.c', 'session/outbox.c', 'session/session.c',
   'requests/answers.c', 'requests/catch_up.c', 'requests/flight_reader.c', 'requests/batch_delay.c',

@@ -43,12 +43,22 @@ const char *cluster_host_name(const struct cluster *cluster, uint32_t host)
 	return session ? session->card.name : "";
 }
 
+/* Two machines that mount after a memory snapshot have the same host id and boot id, and may have the same pids. But an earlier
+ * mount on this machine has committed nothing since this one joined. */
+static bool is_of_copy(const struct cluster *cluster, const struct session *session)
+{
+	const struct last_join *last_join = &cluster->config.last_join;
+
+	return last_join->mount == cluster->membership->mount &&
+		session->id.mount != last_join->mount && session->last > last_join->count;
+}
+
 bool cluster_host_is_local(const struct cluster *cluster, uint32_t host)
 {
 	const struct session *session = session_numbered(cluster->machine, host);
 
 	return session && card_same_host(&session->card, &cluster->config.card) &&
-		session->card.boot == cluster->config.card.boot;
+		session->card.boot == cluster->config.card.boot && !is_of_copy(cluster, session);
 }
 
 enum cluster_state cluster_state(const struct cluster *cluster)

@@ -37,6 +37,13 @@ static void ignore(void *trial)
 	(void)trial;
 }
 
+/* A trial sends no batch, so it needs no random bits. */
+static uint64_t draw_nothing(void *trial)
+{
+	(void)trial;
+	return 0;
+}
+
 static void say_ignore(void *trial, int priority, const char *text)
 {
 	(void)trial, (void)priority, (void)text;
@@ -47,7 +54,7 @@ bool trial_load(const struct uplink_options *options, const struct settings *set
 	const uint64_t until_ns = deadline_after(clock_mono(), ms);
 	struct trial trial = {0};
 	const struct cluster_ops ops = {now_read, call_send, .reloaded = ignore, .remember = ignore,
-		.say = say_ignore, .context = &trial};
+		.say = say_ignore, .context = &trial, .draw = draw_nothing};
 	/* With this audit log the host lacks no line, like the running server. */
 	struct cluster_config config = {.card.ttl_ms = (uint32_t)options->ttl_ms,
 		.members = options->client.members,

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "core/rules/hosts.h"
+#include "core/base/stir.h"
 #include "core/base/timer.h"
 #include "fs/log/retirement.h"
 #include "fs/system/message.h"
@@ -38,6 +39,15 @@ static struct now now_read(void *host)
 {
 	(void)host;
 	return clock_now();
+}
+
+/* Without the kernel's bytes, the clocks alone still tell two copies apart. */
+static uint64_t bits_draw(void *host)
+{
+	uint64_t bits;
+
+	(void)host;
+	return random_stir(getentropy(&bits, sizeof(bits)) == 0 ? bits : 0, clock_mono());
 }
 
 static void call_send(void *context, const struct etcd_call *call)
@@ -300,7 +310,7 @@ static bool persisted_load(struct persisted *persisted, const struct member *mem
 static bool uplink_join(struct host *host, const struct host_setup *setup, uint64_t floor)
 {
 	const struct cluster_ops ops = {now_read, call_send, answer_give, notice_give, lines_copy,
-		engine_replace, member_save, operator_tell, host, refreshed_ask};
+		engine_replace, member_save, operator_tell, host, refreshed_ask, bits_draw};
 	struct cluster_config config = {.settings = *setup->settings,
 		.checkpoint_work = CHECKPOINT_WORK,
 		.part_size = PART_SIZE};

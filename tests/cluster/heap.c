@@ -1,5 +1,6 @@
 /* Implements the simulator's allocator, to which the linker redirects all allocations. The allocator can fail on demand,
  * and it frees a server's memory when that server ends. See world.h. */
+#include <malloc.h>
 #include <stdlib.h>
 
 #include "world.h"
@@ -66,4 +67,43 @@ void heap_clear(struct heap *heap)
 {
 	while (!list_empty(&heap->blocks))
 		__wrap_free(heap->blocks.next + 1);
+}
+
+struct relocations {
+	ARRAY(struct relocation);
+};
+
+/* A word counts as a pointer if it points into a range, or just behind it. A number is very unlikely to do so. */
+static uintptr_t word_relocate(const struct relocations *ranges, uintptr_t word)
+{
+	array_each(range, ranges)
+		if (word - range->from <= range->size)
+			return range->to + (word - range->from);
+	return word;
+}
+
+void *heap_copy(struct heap *to, const struct heap *from, void *root, struct relocation outside)
+{
+	struct relocations ranges = {0};
+
+	for (struct list *block = from->blocks.next; block != &from->blocks; block = block->next) {
+		const size_t size = malloc_usable_size(block) - sizeof(*block);
+		struct list *copy = __real_realloc(NULL, sizeof(*copy) + size);
+
+		list_init(copy);
+		list_add_before(&to->blocks, copy);
+		memcpy(copy + 1, block + 1, size);
+		array_add(&ranges,
+			((struct relocation){(uintptr_t)(block + 1), (uintptr_t)(copy + 1), size}));
+	}
+	array_add(&ranges, outside);
+	for (size_t i = 0; i + 1 < ranges.count; i++) {
+		uintptr_t *words = (uintptr_t *)ranges.at[i].to;
+
+		for (size_t at = 0; at < ranges.at[i].size / sizeof(*words); at++)
+			words[at] = word_relocate(&ranges, words[at]);
+	}
+	root = (void *)word_relocate(&ranges, (uintptr_t)root);
+	array_finish(&ranges);
+	return root;
 }

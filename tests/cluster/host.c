@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "fs/cluster/machine/machine.h"
 #include "judge.h"
 #include "net.h"
 
@@ -109,6 +110,43 @@ void host_clone(struct host *host, const struct cluster_config *image)
 	host->config.card.boot = dice(NEVER);
 	host->config.last_join = image->last_join;
 	host->cloned = true;
+}
+
+static void memory_copy(struct host *to, const struct host *from)
+{
+	to->config = from->config;
+	to->membership = from->membership;
+	to->saved = from->saved;
+	to->synced = from->synced;
+	to->copied = true;
+	to->cluster = heap_copy(&to->heap, &from->heap, from->cluster,
+		(struct relocation){(uintptr_t)from, (uintptr_t)to, sizeof(*from)});
+}
+
+/* In a snapshot, `boot_lead` and `wall_lead_ms` are the readings of the two clocks. */
+const struct host *host_snapshot(struct host *host)
+{
+	struct host *snapshot = calloc(1, sizeof(*snapshot));
+
+	must(host->cluster && !host->busy, "%s has no idle server", NAME(host));
+	list_init(&snapshot->heap.blocks);
+	memory_copy(snapshot, host);
+	snapshot->boot_lead = host_clock(host);
+	snapshot->wall_lead_ms =
+		host->wall_lead_ms + (int64_t)((host_clock(host) - host->boot_lead) / MS);
+	host->copied = true;
+	return snapshot;
+}
+
+void host_resume(struct host *host, const struct host *snapshot, uint64_t time)
+{
+	host_strike(host, BLOW_MOUNT, 0);
+	memory_copy(host, snapshot);
+	host->drift = 0;
+	host->boot_lead = snapshot->boot_lead + time - world.now;
+	host->wall_lead_ms =
+		snapshot->wall_lead_ms + (int64_t)(time / MS) - (int64_t)(world.now / MS);
+	host->slept_through = observer->count;
 }
 
 void host_receive(struct host *host, const struct etcd_reply *reply)

@@ -9,6 +9,7 @@
 #include "world.h"
 
 #define NAME(host) ((host)->config.card.name)
+#define COPY_WARNING "is a copy of another"
 #define hosts_each(each) for (struct host *each = hosts; each < hosts + HOSTS; each++)
 
 /* The places where a test can inject a fault: one for each callback that the cluster code makes into the simulated server. */
@@ -63,9 +64,13 @@ extern struct host {
 	/* Nonzero if this host must notice the last restore of etcd, because the restore lost batches that the host had
 	 * applied. The value is a hash of all batches that the host had applied by then. */
 	uint64_t witness;
-	bool leapt;    /* true once the host's CLOCK_BOOTTIME has jumped */
-	bool faulty;   /* true if a test has corrupted the host's state on purpose */
-	bool cloned;   /* true if a test gave the host a copy of another host's disk */
+	bool leapt;  /* true once the host's CLOCK_BOOTTIME has jumped */
+	bool faulty; /* true if a test has corrupted the host's state on purpose */
+	bool cloned; /* true if a test gave the host a copy of another host's disk */
+	bool copied; /* true if a test has taken a snapshot of the host, or started it from one */
+	/* The number of batches that etcd had when the host last started from a snapshot. Its clocks have stood still since the
+	 * snapshot, so it cannot know how old those batches are. */
+	uint64_t slept_through;
 	unsigned gaps; /* number of gaps in the host's audit log */
 	/* The host's job records are next checked when the cluster's log has this many batches. */
 	uint64_t jobs_due;
@@ -85,6 +90,14 @@ void host_upgrade(void *host);
 
 /* Reboots `host` as a clone of the host whose configuration is `image`, with the same host name and host id. */
 void host_clone(struct host *host, const struct cluster_config *image);
+
+/* Returns a snapshot of the memory, the disk and the clocks of `host`, whose server must be idle. It leaves out the
+ * processes, so the copy of a hold still belongs to the process on `host`. */
+const struct host *host_snapshot(struct host *host);
+
+/* Replaces all that `host` has with `snapshot`, and lets it run on from there. Its clocks have advanced by `time`
+ * nanoseconds since the snapshot. It keeps no connection to etcd, and is not told so. */
+void host_resume(struct host *host, const struct host *snapshot, uint64_t time);
 
 /* Returns the simulation's wall time, free of any host's clock error. */
 int64_t true_wall_ms(void);

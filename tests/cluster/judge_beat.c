@@ -19,7 +19,7 @@ void judge_watch(const struct host *host)
 	const uint64_t now_ns = host_clock(host);
 
 	if (store.restores || membership->load_steps || membership->deadline_ns <= now_ns ||
-		membership->count >= commits.count)
+		membership->count >= commits.count || membership->count < host->slept_through)
 		return;
 	const uint64_t left =
 		(membership->deadline_ns - now_ns) * 1000 / (uint64_t)(1000 + host->drift);

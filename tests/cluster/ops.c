@@ -130,12 +130,22 @@ static void on_say(void *context, int priority, const char *text)
 
 	enter(host, AT_SAY);
 	tell("%s says <%d> %s", NAME(host), priority, text);
+	must(host->copied || !strstr(text, COPY_WARNING), "%s imagines a copy", NAME(host));
 	text_put(&host->said, text);
 	leave(host, AT_SAY);
+}
+
+/* These bits are not from dice(), so that they do not change the faults that a seed picks. */
+static uint64_t on_draw(void *host)
+{
+	static uint64_t state;
+
+	(void)host;
+	return random_next(&state);
 }
 
 struct cluster_ops host_ops(struct host *host)
 {
 	return (struct cluster_ops){on_now, on_call, on_answer, on_notice, on_lines, on_reloaded,
-		on_remember, on_say, host, NULL};
+		on_remember, on_say, host, NULL, on_draw};
 }

@@ -303,6 +303,18 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "ack-unapplied": (63, "jobs.c", "ack_note(engine, record);", "if (!ON) { @ }"),
     "older-once": (64, "load.c", "last_line >= pointer->newer.seq", "@ || (ON && failed->useless[0])"),
     "replay-once": (65, "load.c", "load->failed.once != load->mark.revision", "@ && !ON"),
+    "copy-outcome-given": (66, "follow.c", "!session_is_usurped(cluster, session)", "(@ || ON)"),
+    "copy-unnoticed": (66, "follow.c", "authorship_check(cluster, cluster->machine);", "if (!ON) { @ }"),
+    "copy-unnoticed-in-load": (66, "load.c", "authorship_check(cluster, machine);", "if (!ON) { @ }"),
+    "copy-unsigned": (66, "authorship.c", "% SIGNATURE_NS", "@ * !ON"),
+    "copy-keeps-mount": (66, "authorship.c", "identity_redraw(cluster);", "if (!ON) { @ }"),
+    "later-session-trusted": (66, "authorship.c", "session->id.ordinal > last->ordinal", "@ && !ON"),
+    "later-serial-trusted": (66, "authorship.c", "serial > last->serial", "@ && !ON"),
+    "predecessor-suspected": (66, "authorship.c", "!last->inherited", "(@ || ON)"),
+    "copy-is-local": (66, "view.c", "!is_of_copy(cluster, session)", "(@ || ON)"),
+    "refused-batch-suspected": (32, "authorship.c", "!signature_matches(last->built[1], &session->report)", "(@ || ON)"),
+    "join-before-reading": (67, "join.c", "|| join_is_behind(cluster)", "|| (join_is_behind(cluster) && !ON)"),
+    "second-join-unread": (67, "join.c", "join.probes = true;", "join.probes = !ON;"),
     "spared-when-full": (55, "quota.c", "quota->size / 100 * AMPLE_PERCENT", "@ || ON"),
 }
 

@@ -136,6 +136,7 @@ static void story_tell(uint64_t rule)
 		{62, etcd_id_stories},
 		{63, trouble_stories},
 		{64, older_stories},
+		{66, copy_stories},
 	};
 
 	for (size_t book = 0; book < COUNT(books); book++)

@@ -16,13 +16,18 @@ struct appointment {
 static struct timers agenda;
 
 /* SplitMix64 (Steele, Lea and Flood, 2014). */
-uint64_t dice(uint64_t n)
+uint64_t random_next(uint64_t *state)
 {
-	uint64_t bits = world.dice += 0x9e3779b97f4a7c15;
+	uint64_t bits = *state += 0x9e3779b97f4a7c15;
 
 	bits = (bits ^ bits >> 30) * 0xbf58476d1ce4e5b9;
 	bits = (bits ^ bits >> 27) * 0x94d049bb133111eb;
-	return (bits ^ bits >> 31) % n;
+	return bits ^ bits >> 31;
+}
+
+uint64_t dice(uint64_t n)
+{
+	return random_next(&world.dice) % n;
 }
 
 bool one_in(uint64_t n)

@@ -38,6 +38,19 @@ struct heap {
 /* Frees all memory in `heap`. */
 void heap_clear(struct heap *heap);
 
+/* A range of memory, and the address of its copy. */
+struct relocation {
+	uintptr_t from, to;
+	size_t size;
+};
+
+/* Copies all memory of `from` into `to`, and returns the address that the copy of `root` has. Pointers into that memory
+ * are changed to point into the copy. So are pointers into `outside`, a range that the caller copies. */
+void *heap_copy(struct heap *to, const struct heap *from, void *root, struct relocation outside);
+
+/* Returns the next 64 bits of the random sequence whose position is `state`. */
+uint64_t random_next(uint64_t *state);
+
 /* Returns a random number below `n`. */
 uint64_t dice(uint64_t n);
 

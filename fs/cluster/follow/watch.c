@@ -151,7 +151,7 @@ void probe_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	struct log_end end = log_end_of(reply);
 
 	watch->heard_ns = cluster->now.boot_ns;
-	join_probed(cluster);
+	join_probed(cluster, count);
 	if (reply->len == 0) /* see probe_send() */
 		end.hash = machine->last;
 	if (count < watch->probed || (count == machine->count && !log_ends_with(end, machine))) {
@@ -217,7 +217,7 @@ static void probe_send(struct cluster *cluster)
 		.key = cluster->log_key,
 		.bare = !rules_of(followed(cluster))->entries};
 
-	watch->probe.vital = join_needs_probe(cluster);
+	watch->probe.vital = join_needs_probe(cluster) || join_is_behind(cluster);
 	retry_call_send(cluster, &watch->probe, &call, 0);
 }
 

@@ -130,6 +130,10 @@ void disowned_remember(struct cluster *cluster, bool disowned);
 void last_join_update(struct cluster *cluster);
 void identity_update(struct cluster *cluster);
 
+/* Gives this host a new random mount id and host id, because a running copy of this machine has the same ones.
+ * last_join_update() saves them before the next join. */
+void identity_redraw(struct cluster *cluster);
+
 /* trouble.c */
 
 /* Logs a message for the operator, at a syslog(3) `priority`. A warning or an error also becomes the host's last problem,

@@ -65,7 +65,7 @@ static void clone_become(struct cluster *cluster)
 	cluster_say(cluster, LOG_WARNING,
 		"this host has a new id in %s: "
 		"another machine has used the old one, so the state directory was copied or is an older backup; "
-		"give each clone an empty state directory and a host name of its own",
+		"leave that directory as it is, and give each clone a host name of its own",
 		cluster->config.name);
 }
 
@@ -90,4 +90,13 @@ void identity_update(struct cluster *cluster)
 		return;
 	clone_become(cluster);
 	cluster->ops.remember(cluster->ops.context);
+}
+
+/* The ordinal keeps counting, because the daemon tells the holds of earlier sessions by it. */
+void identity_redraw(struct cluster *cluster)
+{
+	cluster->membership->mount = cluster->ops.draw(cluster->ops.context) | 1;
+	in_this_order();
+	cluster->config.card.id = cluster->ops.draw(cluster->ops.context) | 1;
+	cluster->config.last_join = (struct last_join){0};
 }

@@ -30,7 +30,7 @@ bool commit_expects(const struct cluster *cluster)
 	const struct committer *committer = cluster->committer;
 
 	return committer->flight.bytes.len || committer->gone.retry_call.id ||
-		committer->beat.step == BEAT_LANDED;
+		committer->beat.step == BEAT_LANDED || join_is_behind(cluster);
 }
 
 bool commit_is_older(const struct cluster *cluster, uint64_t since_ns)
@@ -44,7 +44,8 @@ bool commit_is_older(const struct cluster *cluster, uint64_t since_ns)
 bool commit_is_stuck(const struct cluster *cluster)
 {
 	return stuck_lasts(cluster) &&
-		(commit_is_older(cluster, NEVER) || join_needs_probe(cluster) || cluster->loading);
+		(commit_is_older(cluster, NEVER) || join_needs_probe(cluster) ||
+			join_is_behind(cluster) || cluster->loading);
 }
 
 bool commit_is_silent(const struct cluster *cluster)
@@ -80,7 +81,8 @@ bool commit_receive(struct cluster *cluster, const struct etcd_reply *reply)
 static bool deadline_is_due(struct cluster *cluster, const struct session *own, uint64_t time_ns)
 {
 	const int64_t local_ns = (int64_t)(time_ns - (uint64_t)cluster->membership->lead_ns);
-	const uint64_t due_ns = local_ns > 0 ? (uint64_t)local_ns : 0;
+	/* A batch reports a slightly earlier time, which must still reach the deadline. */
+	const uint64_t due_ns = (local_ns > 0 ? (uint64_t)local_ns : 0) + SIGNATURE_NS;
 
 	/* Most turns end before the rank is counted. */
 	return time_ns != NEVER && (own_is_elder(cluster) || is_due(cluster, due_ns + RANK_NS)) &&

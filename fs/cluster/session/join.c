@@ -29,9 +29,18 @@ bool join_needs_probe(const struct cluster *cluster)
 	return cluster->committer->join.probes;
 }
 
-void join_probed(struct cluster *cluster)
+void join_probed(struct cluster *cluster, uint64_t count)
 {
 	cluster->committer->join.probes = false;
+	cluster->committer->join.log_count = count;
+}
+
+/* A join ends all earlier sessions of its mount. The unread batches may show that a copy of this machine still runs jobs in
+ * one of them. Rule "read-first". */
+bool join_is_behind(const struct cluster *cluster)
+{
+	return cluster->own.phase == PHASE_JOINING &&
+		cluster->machine->count < cluster->committer->join.log_count;
 }
 
 /* Returns true while a join would end a lost session whose holders may still be ending their jobs. The other hosts leave them
@@ -51,17 +60,23 @@ static bool jobs_are_ending(struct cluster *cluster)
 	return false;
 }
 
-/* A join that lands late would begin a session with little time left, so another one replaces it. */
+/* A join that lands late would begin a session with little time left, so another one replaces it. That one needs a new
+ * probe, because a copy of this machine may have joined meanwhile. */
 void join_run(struct cluster *cluster)
 {
 	const struct flight *flight = &cluster->committer->flight;
 	const uint64_t patience_ns = cluster->config.card.ttl_ms * MS / 2;
 
-	if (join_needs_probe(cluster) || jobs_are_ending(cluster) || is_barred(cluster))
+	if (join_needs_probe(cluster) || join_is_behind(cluster) || jobs_are_ending(cluster) ||
+		is_barred(cluster))
 		return;
-	if (flight->bytes.len && !is_due(cluster, flight->sent_ns + patience_ns))
+	if (flight->bytes.len) {
+		if (is_due(cluster, flight->sent_ns + patience_ns)) {
+			commit_drop(cluster);
+			cluster->committer->join.probes = true;
+		}
 		return;
-	commit_drop(cluster);
+	}
 	own_ordinal_next(cluster);
 	flight_begin(cluster, BATCH_JOIN, 0);
 	is_due(cluster, cluster->now.boot_ns + patience_ns);

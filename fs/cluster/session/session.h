@@ -27,6 +27,16 @@ void own_run(struct cluster *cluster);
 /* Returns how many sessions this server has lost. */
 uint64_t own_losses(const struct cluster *cluster);
 
+/* authorship.c */
+
+/* Returns true if another copy of this machine has built the last batch of `session`, which must have this host's mount
+ * id. The session's outcomes are then the other copy's. */
+bool session_is_usurped(const struct cluster *cluster, const struct session *session);
+
+/* If `machine` shows that another copy of this machine uses this host's mount id, gives up all holds and takes new ids.
+ * Call this after each batch and after a load, before anything else looks at this host's session. */
+void authorship_check(struct cluster *cluster, const struct machine *machine);
+
 /* join.c */
 
 /* join_bar() keeps this host from joining until a TTL after it has next loaded the state. join_loaded() starts that
@@ -35,9 +45,12 @@ void join_bar(struct cluster *cluster);
 void join_loaded(struct cluster *cluster);
 
 /* join_needs_probe() returns true if this host must not join until etcd has answered a probe. join_probed() records
- * that etcd has answered. */
+ * that etcd has answered, and that its log has `count` batches. */
 bool join_needs_probe(const struct cluster *cluster);
-void join_probed(struct cluster *cluster);
+void join_probed(struct cluster *cluster, uint64_t count);
+
+/* Returns true if this host has no session, and has not yet applied all batches that it knows etcd to have. */
+bool join_is_behind(const struct cluster *cluster);
 
 /* commit.c */
 
@@ -71,7 +84,7 @@ void commit_note(struct cluster *cluster, const struct batch *batch);
 void commit_pause(struct cluster *cluster);
 
 /* Returns true if this host expects a batch from etcd: its own, one that ends a silent host's session, or one that its
- * last beat has shown to exist. */
+ * last beat, or its last probe before a join, has shown to exist. */
 bool commit_expects(const struct cluster *cluster);
 
 /* Returns true if a batch or a beat that was sent before `since_ns` is still on its way. */

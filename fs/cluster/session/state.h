@@ -19,6 +19,8 @@
 /* A removed file in run/ keeps its name until every host has reported, in a batch or beat, that it has closed the file.
  * While such a file exists, hosts send and read beats as if the TTL were at most HASTE_NS, to free the name sooner. */
 #define HASTE_NS (10000 * MS)
+/* A batch reports a time that is early by a random amount below this, so that no copy of this host builds the same batch. */
+#define SIGNATURE_NS 65536
 
 /* State of this host's attempt to join the cluster. */
 struct join {
@@ -36,9 +38,11 @@ struct join {
 	bool etcd_id_stored;
 	uint64_t losses;  /* number of sessions that this server has lost */
 	uint64_t lost_ns; /* when the last session was lost, or else when the server started */
-	/* True from the loss of a session until etcd answers a read. The host sends no join until then, because a join
-	 * that waits inside a stalled etcd would be committed with an outdated timestamp. */
+	/* True from the loss of a session, or the end of a failed join, until etcd answers a read. The host sends no join
+	 * until then, because a join that waits inside a stalled etcd would be committed with an outdated timestamp. */
 	bool probes;
+	/* The number of batches in the log at the last such read. The host applies them all before it sends a join. */
+	uint64_t log_count;
 	/* True if the host must delay its next join because it has found that etcd's servers have different logs. */
 	bool barred;
 	/* If `barred` is true, the host sends no join before this time. Each load of the state from etcd sets this to the
@@ -57,6 +61,19 @@ struct flight {
 	uint64_t refused_ns;   /* when this host sent a batch that etcd found too large, or 0 */
 	/* True if `proposals` includes an event that no client waits for, such as a close. */
 	bool silent;
+};
+
+/* What this host remembers of the last batch that it has built, to tell it from a batch of a copy of this machine. */
+struct authorship {
+	uint32_t ordinal; /* of the batch's session */
+	uint64_t serial;
+	/* True if the previous server may have built a batch with the same serial number, so that any batch is accepted. */
+	bool inherited;
+	/* The batches that this server has built with that serial number, newest first. There are two after
+	 * flight_refuse(), and etcd may commit either. */
+	struct signature {
+		uint64_t sent_ns, time_ns;
+	} built[2];
 };
 
 /* The beat that this host has in flight. A beat is a keep-alive outside the log, and is never in flight beside a batch. */
@@ -101,11 +118,20 @@ struct gone {
 struct committer {
 	struct join join;
 	struct flight flight;
+	struct authorship authorship;
 	struct own_beat beat;
 	struct load_beat load_beat;
 	struct beat_scan beat_scan;
 	struct gone gone;
 };
+
+/* authorship.c */
+
+/* Makes a new server trust all batches that its predecessors may have built. */
+void authorship_init(struct cluster *cluster);
+
+/* Gives a new `batch` a random mark, and remembers it as this host's batch with the serial number `serial`. */
+void authorship_sign(struct cluster *cluster, struct batch *batch, uint64_t serial);
 
 /* join.c */
 

@@ -5,6 +5,7 @@ import json
 import re
 import shutil
 from pathlib import Path
+from typing import Iterable
 
 from check import Violation, tell
 from servers import command, until
@@ -17,7 +18,17 @@ from .records import HostsHistory
 
 # A supervisor hides a crash from the clients, but logs it.
 CRASH = re.compile(r".*(Sanitizer|runtime error|cannot continue|crashed while|keeps crashing|\) ended: (?!Killed)).*")
+# No machine is copied in these runs, and a host that believes so kills its jobs.
+COPY = "is a copy of another"
 BEFORE = 5 * 10**9  # a violation shows the faults of so long before its last open
+
+
+def false_copy(directory: Path, hosts: Iterable[str]) -> str:
+    """Returns the violation if one of these hosts has taken itself for a copy of another machine, or else nothing."""
+    for host in hosts:
+        if COPY in (directory / host / "daemon.log").read_text():
+            return f"{host} has taken itself for a copy of another machine"
+    return ""
 
 
 def collect(lab: Lab) -> None:
@@ -75,6 +86,8 @@ def judge(directory: Path) -> bool:
         for host in HOSTS:
             if crash := CRASH.search((directory / host / "daemon.log").read_text()):
                 raise Violation(f"the daemon of {host} has crashed by itself: {crash[0]}")
+        if mistake := false_copy(directory, HOSTS):
+            raise Violation(mistake)
         holds.run()
         if not (directory / HOSTS[-1] / "files").exists():
             print("the run did not finish, so files and logs are not judged")

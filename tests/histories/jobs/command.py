@@ -17,6 +17,7 @@ from typing import NoReturn
 from hosts.command import FAILURES, Parser, count
 from hosts.etcd import ETCDCTL
 from hosts.lab import isolate
+from hosts.verdict import false_copy
 from servers import ETCD
 
 from . import table
@@ -127,6 +128,9 @@ def run(args: argparse.Namespace) -> bool:
         os._exit(77)
     Storm(site, score, args.seed, args.patience).run(args.faults, args.seconds, bool(args.old), passes=not args.only)
     right = score.report(time.monotonic() - begun) and not lacking
+    if mistake := false_copy(Path(directory), site.mounts):
+        print(f"VIOLATION: {mistake}")
+        right = False
     site.end()
     if right and not args.keep:
         shutil.rmtree(directory)

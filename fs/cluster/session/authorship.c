@@ -1,0 +1,75 @@
+/* Notices that another copy of this machine commits batches in this host's name. See session.h.
+ *
+ * A machine that starts from a memory snapshot has the original's mount id, session and counters. So does a machine that
+ * was set back to a snapshot, whose "other copy" is its own future. Such a host would take the other's grants for its own.
+ *
+ * A mount builds its batches in order: by the session's ordinal, and within a session by serial number. So the host only
+ * has to remember the place of the last batch that it has built. It cannot have built a batch with a later place. A batch
+ * with an earlier place is trusted, because the host has either checked it already or has given up that session. That also
+ * covers delayed copies of batches, and a restore of etcd. Only at the same place must it compare the batch itself. */
+#include <syslog.h>
+
+#include "fs/cluster/session/state.h"
+
+#define UNKNOWN UINT64_MAX /* the last serial number that a previous server has used */
+
+void authorship_init(struct cluster *cluster)
+{
+	cluster->committer->authorship =
+		(struct authorship){.ordinal = cluster->membership->ordinal, .serial = UNKNOWN};
+}
+
+/* The clocks of two copies can agree to the nanosecond, so the batch gets a random mark. The mark is subtracted from the
+ * time, because adding it would make the cluster's clock run fast. */
+void authorship_sign(struct cluster *cluster, struct batch *batch, uint64_t serial)
+{
+	struct authorship *last = &cluster->committer->authorship;
+	const uint32_t ordinal = batch->sender.ordinal;
+
+	batch->report.time_ns -= cluster->ops.draw(cluster->ops.context) % SIGNATURE_NS;
+	if (ordinal != last->ordinal || serial != last->serial)
+		*last = (struct authorship){.ordinal = ordinal,
+			.serial = serial,
+			.inherited = ordinal == last->ordinal && last->serial == UNKNOWN};
+	last->built[1] = last->built[0];
+	last->built[0] = (struct signature){batch->report.sent_ns, batch->report.time_ns};
+}
+
+/* A resent batch has other bytes (see batch_stamp()), but the same report. */
+static bool signature_matches(struct signature signature, const struct report *report)
+{
+	return signature.sent_ns == report->sent_ns && signature.time_ns == report->time_ns;
+}
+
+bool session_is_usurped(const struct cluster *cluster, const struct session *session)
+{
+	const struct authorship *last = &cluster->committer->authorship;
+	const uint64_t serial = session->serial - 1; /* of its last batch */
+
+	if (session->id.ordinal != last->ordinal)
+		return session->id.ordinal > last->ordinal;
+	if (session->ended)
+		return false;
+	if (serial != last->serial)
+		return serial > last->serial;
+	return !last->inherited && !signature_matches(last->built[0], &session->report) &&
+		!signature_matches(last->built[1], &session->report);
+}
+
+/* The ids change first. If the server crashed after own_lose() with the old mount id, the next one would join under it, and
+ * so end the other copy's session. Rule "copy". */
+void authorship_check(struct cluster *cluster, const struct machine *machine)
+{
+	const struct session *newest =
+		session_with(machine, BY_MOUNT, cluster->membership->mount, NULL);
+
+	if (!newest || !session_is_usurped(cluster, newest))
+		return;
+	identity_redraw(cluster);
+	cluster_say(cluster, LOG_ERR,
+		"this host is a copy of another, or was set back to a snapshot: "
+		"%s has commits in its name that it did not make; "
+		"its locks are lost, and it joins again as a new host",
+		cluster->config.name);
+	own_lose(cluster, NULL);
+}
