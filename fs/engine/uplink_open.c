@@ -174,9 +174,11 @@ static bool config_fill(
 	struct journal *journal = &host->journal;
 
 	if (getentropy(config->random, sizeof(config->random)) != 0 ||
-		!clock_boot_id(journal->boot) ||
-		(!member->host && getentropy(&member->host, sizeof(member->host)) != 0))
+		!clock_boot_id(journal->boot))
 		return false;
+	config->random[0] = bits_draw(host); /* the mount's id */
+	if (!member->host)
+		member->host = bits_draw(host);
 	journal_host_name(journal->host);
 	if (options->host)
 		snprintf(journal->host, sizeof(journal->host), "%s", options->host);
@@ -295,14 +297,11 @@ static struct client *client_open(const struct uplink_options *options, struct h
 	return client;
 }
 
-/* Takes membership::persisted from the state directory, unless the previous server has left it. Returns true if that server has left
- * a change unsaved. */
-static bool persisted_load(struct persisted *persisted, const struct member *member)
+/* Takes membership::persisted from the state directory, unless the previous server has left it. */
+static void persisted_load(struct persisted *persisted, const struct member *member)
 {
 	if (!persisted->cluster)
 		*persisted = (struct persisted){member->cluster, member->epoch, member->disowned};
-	return member->cluster &&
-		(persisted->epoch != member->epoch || persisted->disowned != !!member->disowned);
 }
 
 /* Joins the cluster with a host whose journal is open as a copy. A new mount waits for its session. A new server for an old
@@ -325,8 +324,7 @@ static bool uplink_join(struct host *host, const struct host_setup *setup, uint6
 	if (uplink->member.cluster)
 		client_recall(uplink->client, uplink->member.etcd);
 	uplink->membership = setup->membership;
-	const bool unsaved = persisted_load(&uplink->membership->persisted, &uplink->member);
-
+	persisted_load(&uplink->membership->persisted, &uplink->member);
 	message_limit_wait(patience_ns);
 	if (!journal_start_copy(&host->journal, setup->backlog, patience_ns, &config.token) ||
 		!config_fill(host, options, &config) ||
@@ -334,7 +332,7 @@ static bool uplink_join(struct host *host, const struct host_setup *setup, uint6
 		message(LOG_ERR, "cannot join %s: %s", options->cluster, strerror(errno));
 		return false;
 	}
-	if (unsaved)
+	if (uplink->membership->persisted.cluster) /* the disk may lack the last change */
 		member_save(host);
 	host->engine = cluster_engine(host->uplink->cluster);
 	if (again)

@@ -15,6 +15,7 @@
 #define PACE_NS 20000000       /* between two jobs that write lines, and two looks at a job */
 #define RETRY_NS 1000000000    /* between two jobs after a failure */
 #define STALL_NS 2000000000ULL /* a job that takes longer is reported */
+#define CHECK_NS 5000000000ULL /* between two checks of the file "cluster" */
 
 static void disk_lend(struct journal *journal, void (*job)(void *), void *context)
 {
@@ -144,11 +145,21 @@ uint64_t journal_copy_stall_ms(const struct journal *journal)
 	return journal->copier->stalled ? (clock_mono() - journal->copier->lent_ns) / 1000000 : 0;
 }
 
+/* A full disk may have refused the last change of the file "cluster", or somebody may have emptied the directory. Without that
+ * file, the next mount would take the log for that of a single host. */
+static void member_doubt(struct copier *copier, uint64_t now_ns)
+{
+	copier->unsaved |= copier->member.cluster != 0;
+	copier->check_ns = now_ns + CHECK_NS;
+}
+
 void journal_copy_run(struct journal *journal, uint64_t now_ns)
 {
 	struct copier *copier = journal->copier;
 
 	copier->waited_ns = 0;
+	if (now_ns >= copier->check_ns)
+		member_doubt(copier, now_ns);
 	if (!disk_take(journal, 0) && !copier->stalled && now_ns > copier->lent_ns + STALL_NS) {
 		copier->stalled = true;
 		journal->sealed += copier->awaited; /* some readers give up now */
@@ -247,6 +258,7 @@ bool copier_open(struct journal *journal, struct backlog *backlog, uint64_t pati
 
 void copier_close(struct journal *journal)
 {
+	member_doubt(journal->copier, clock_mono());
 	journal_copy_flush(journal, true);
 	worker_finish(&journal->copier->worker);
 	free(journal->copier->buffer);

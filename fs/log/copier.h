@@ -23,6 +23,7 @@ struct copy_job {
 	/* True if the job also writes `member` to the state file "cluster", after the log lines. */
 	bool saves;
 	struct member member;
+	int member_err; /* the errno of the last attempt to write that file; 0 if it succeeded */
 };
 
 /* The state of the background writing of a host's audit log. All times are on CLOCK_MONOTONIC. */
@@ -31,9 +32,10 @@ struct copier {
 	struct backlog *backlog;
 	/* True if the newest log lines were dropped, because the backlog was full. */
 	bool dropped;
-	/* True if `member` has changed, and no job has been started yet to write it to the state file "cluster". */
+	/* True if the state file "cluster" may differ from `member`, and no job has been started yet to write it. */
 	bool unsaved;
-	struct member member;
+	struct member member; /* `member.cluster` is 0 until the host knows its cluster */
+	uint64_t check_ns;    /* when to compare that file with `member` next */
 
 	bool lent;
 	uint64_t lent_ns; /* when the worker thread was given its current or last job */

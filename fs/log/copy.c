@@ -186,12 +186,24 @@ static size_t chunk_read(const struct copy_job *job, char data[CHUNK])
 	return end ? (size_t)(end - data) + 1 : len;
 }
 
+/* The job is repeated every few seconds, so each error is reported only once. */
+static void member_store(struct copy_job *job)
+{
+	const int err = member_write(job->disk->dir, &job->member);
+
+	if (err != 0 && err != job->member_err)
+		message(LOG_ERR,
+			"cannot write %s/cluster: %s; "
+			"this host keeps trying, since its next mount needs that file; check the disk",
+			job->disk->path, strerror(err));
+	job->member_err = err;
+}
+
 void copy_job_run(void *context)
 {
 	struct copy_job *job = context;
 	struct disk *disk = job->disk;
 	char data[CHUNK];
-	int err;
 
 	if (clock_mono_coarse() - job->looked_ns > LOOK_NS && disk->count > 0) {
 		job->looked_ns = clock_mono_coarse();
@@ -205,10 +217,8 @@ void copy_job_run(void *context)
 			break;
 		job->from += len;
 	}
-	if (job->saves && (err = member_write(disk->dir, &job->member)) != 0)
-		message(LOG_ERR,
-			"cannot write %s/cluster: %s; the next mount may need an empty state directory",
-			disk->path, strerror(err));
+	if (job->saves)
+		member_store(job);
 }
 
 /* Writes the lines that the previous server left. Returns false if there are none. A release without a backlog may have served

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "state_file.h"
 
@@ -37,14 +38,21 @@ bool member_exists(int dir)
 	return exists;
 }
 
-int member_write(int dir, const struct member *member)
+static void line_make(char line[LINE_ROOM], const struct member *member)
 {
-	char line[LINE_ROOM];
-
-	snprintf(line, sizeof(line),
+	snprintf(line, LINE_ROOM,
 		"%s %016" PRIx64 " %016" PRIx64 " %" PRIu32 " %" PRIu32 " %016" PRIx64 " %" PRIu64
 		" %016" PRIx64 "\n",
 		member->name, member->cluster, member->host, member->epoch, member->disowned,
 		member->mount, member->count, member->etcd);
+}
+
+int member_write(int dir, const struct member *member)
+{
+	char line[LINE_ROOM], saved[LINE_ROOM];
+
+	line_make(line, member);
+	if (file_load(dir, NAME, saved, sizeof(saved)) >= 0 && strcmp(saved, line) == 0)
+		return 0;
 	return file_replace(dir, NAME, NEXT, line);
 }

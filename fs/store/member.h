@@ -26,8 +26,8 @@ int member_read(int dir, struct member *member);
 /* Returns true if member_read() succeeds. The log in `dir` is then only a copy of what etcd has. Leaves errno as it is. */
 bool member_exists(int dir);
 
-/* Replaces the file "cluster" of the state directory `dir`, in a way that survives a power failure. Returns 0 or an
- * errno. */
+/* Replaces the file "cluster" of the state directory `dir`, in a way that survives a power failure. Only reads the
+ * file if it is up to date. Returns 0 or an errno. */
 int member_write(int dir, const struct member *member);
 
 #endif
