@@ -4,7 +4,7 @@ helpers = [executable('lokt-try', 'attempt.c', 'member.c', 'ready.c', 'try.c', d
 foreach name : ['crowd', 'headless', 'odd', 'probe', 'twin']
   helpers += executable('lokt-' + name, name + '.c', dependencies: dependency('threads'), override_options: unchecked)
 endforeach
-foreach name : ['blind', 'childless', 'dying', 'fault', 'libfuse', 'older', 'pages', 'parses', 'people', 'remote', 'stuck']
+foreach name : ['blind', 'childless', 'dying', 'fault', 'libfuse', 'older', 'pages', 'parses', 'people', 'remote', 'samerandom', 'stuck']
   helpers += shared_library('lokt-' + name, name + '.c', name_prefix: '', override_options: unchecked)
 endforeach
 helpers += shared_library('lokt-crashlog', 'crashlog.c', 'hidden_accounts.c', name_prefix: '', override_options: unchecked)

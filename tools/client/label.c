@@ -8,12 +8,14 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
+#include <time.h>
 
 #include "base/args.h"
 #include "base/json.h"
 #include "base/output.h"
 #include "base/user.h"
 #include "core/base/run_label.h"
+#include "core/base/stir.h"
 
 #define KNOWN_USERS 64
 #define HASH_DIGITS 10
@@ -111,10 +113,13 @@ bool label_is_respelled(const char *label)
 
 int label_for_run(char out[LABEL_ROOM], const char *base)
 {
+	struct timespec now;
 	uint64_t number;
 
 	if (getrandom(&number, sizeof(number), 0) < 0)
 		return errno;
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	number = random_stir(number, (uint64_t)now.tv_nsec);
 	label_make(out, LABEL_ROOM - RUN_LEN, base);
 	text_append(out, LABEL_ROOM, RUN_MARK "%0*" PRIx64, RUN_DIGITS,
 		number >> (64 - 4 * RUN_DIGITS));
