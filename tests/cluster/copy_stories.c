@@ -90,9 +90,12 @@ static void a_revert_loses_the_old_hold(bool loads)
 
 	act_release(old->process);
 	struct request *rival = holder(0, "a");
+	const unsigned gaps = hosts[ORIGINAL].gaps;
 
+	beats(ORIGINAL, 2);
 	if (loads) {
-		checkpoints_pass(12);
+		act_release(holder(1, "b")->process);
+		checkpoints_pass(30);
 		compaction_passes();
 	}
 	host_resume(&hosts[ORIGINAL], snapshot, 0);
@@ -105,23 +108,23 @@ static void a_revert_loses_the_old_hold(bool loads)
 	pass(2 * TTL);
 	act_release(rival->process);
 	act_release(succeeds(again)->process);
+	expect((hosts[ORIGINAL].gaps > gaps) == loads);
 }
 
-/* A new server competes with its predecessor's last batch for one serial number, and loses. That is no copy. */
+/* A new server competes with its predecessor's last batch for one serial number. Both are held up in the network, and the
+ * predecessor has sent more repeats, so it usually wins. That is no copy. */
 static void a_predecessor_is_no_copy(void)
 {
 	snapshot_take();
 	struct request *hold = holder(ORIGINAL, "a");
-	const uint64_t serial = session_of(&hosts[ORIGINAL])->serial;
 
-	net.hosts[ORIGINAL].mute = world.now + SECOND;
-	ask(on(ORIGINAL), EVENT_TICK, NULL);
-	pass(10 * MS);
-	host_strike(&hosts[ORIGINAL], BLOW_SERVER, 0);
-	pass(SECOND / 2);
-	net.hosts[ORIGINAL].mute += SECOND;
-	pass(TTL);
-	expect(session_of(&hosts[ORIGINAL])->serial > serial);
+	for (int round = 0; round < 4; round++) {
+		net.hosts[ORIGINAL].mute = world.now + SECOND;
+		ask(on(ORIGINAL), EVENT_TICK, NULL);
+		pass(700 * MS);
+		host_strike(&hosts[ORIGINAL], BLOW_SERVER, 0);
+		pass(TTL);
+	}
 	expect(is_held(hold) && !has_noticed(ORIGINAL));
 	act_release(hold->process);
 }
@@ -139,6 +142,7 @@ static void a_copy_spares_a_later_session(void)
 	pass(3 * TTL);
 	expect_two_hosts();
 	expect(is_held(hold));
+	expect(hosts[COPY].membership.ordinal == snapshot->membership.ordinal + 1); /* one join */
 	act_release(hold->process);
 }
 
