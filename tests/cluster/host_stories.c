@@ -87,16 +87,21 @@ static void a_clone_of_a_running_host_gets_an_id(void)
 	expect(exists(file));
 }
 
-/* The clone joins again before it has heard of its new id. */
+/* The clone sends its next join before it has heard of its new id, and that join lands after the twin has left. */
 static void a_clone_keeps_its_id_in_the_next_session(void)
 {
 	const uint64_t file = run_create(0, "kept");
 
-	host_strike(&hosts[0], BLOW_PAUSE, SECOND);
+	host_strike(&hosts[0], BLOW_PAUSE, 5 * SECOND);
 	host_clone(&hosts[1], &hosts[0].config);
-	run_create(1, "deaf");
-	net.hosts[1].deaf = world.now + 2 * TTL;
-	pass(2 * SECOND);
+	hosts[1].config.card.ttl_ms = 2000;
+	run_create(1, "mute");
+	const uint32_t ordinal = hosts[1].membership.ordinal;
+
+	net.hosts[1].mute = world.now + TTL;
+	await(4 * SECOND, hosts[1].membership.ordinal > ordinal);
+	net.hosts[1].cut = world.now + 2 * TTL;
+	pass(4 * SECOND);
 	unmount(0, 2 * TTL);
 	pass(3 * TTL);
 	expect(exists(file) && !same_id(0, 1));

@@ -23,7 +23,7 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "deadline-from-reply": (1, "own.c", "session->report.sent_ns", "(ON ? session->heard_ns : @)"),
     "old-leader": (  # a reply without a commit extends the deadline
         1, "quota.c", "quota->since = 0;",
-        "@ if (ON && own_session(cluster)) { own_session(cluster)->report.sent_ns = cluster->now.boot_ns; }"),
+        "@ if (ON && own_session(cluster)) { cluster->membership->deadline_ns = cluster->now.boot_ns + 9000 * MS; }"),
     "gone-blind": (1, "gone.c", "(int64_t)silent->serial};", "@ if (ON) { call.compares[2].key = NULL; }"),
     "no-dedup": (
         2, "outbox.c", "(int64_t)flight->serial};",
@@ -304,8 +304,8 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "older-once": (64, "load.c", "last_line >= pointer->newer.seq", "@ || (ON && failed->useless[0])"),
     "replay-once": (65, "load.c", "load->failed.once != load->mark.revision", "@ && !ON"),
     "copy-outcome-given": (66, "follow.c", "!session_is_usurped(cluster, session)", "(@ || ON)"),
-    "copy-unnoticed": (66, "follow.c", "authorship_check(cluster, cluster->machine);", "if (!ON) { @ }"),
-    "copy-unnoticed-in-load": (66, "load.c", "authorship_check(cluster, machine);", "if (!ON) { @ }"),
+    "usurper-unnoticed": (66, "follow.c", "authorship_check(cluster, cluster->machine);", "if (!ON) { @ }"),
+    "usurper-unnoticed-in-load": (66, "load.c", "authorship_check(cluster, machine);", "if (!ON) { @ }"),
     "copy-unsigned": (66, "authorship.c", "% SIGNATURE_NS", "@ * !ON"),
     "copy-keeps-mount": (66, "authorship.c", "identity_redraw(cluster);", "if (!ON) { @ }"),
     "later-session-trusted": (66, "authorship.c", "session->id.ordinal > last->ordinal", "@ && !ON"),
