@@ -7,8 +7,8 @@ base_sources = files(
 base = declare_dependency(link_with: static_library('base', base_sources, dependencies: [core_base, cjson]),
   dependencies: [core_base, cjson], include_directories: include_directories('.'))
 lokt_sources = files(
-  'client/boot.c', 'client/caller.c', 'client/children.c', 'client/cluster.c', 'client/declared.c',
-  'client/freeze.c', 'client/history.c', 'client/hold.c', 'client/job_command.c', 'client/keeper.c',
+  'client/ancestor.c', 'client/boot.c', 'client/caller.c', 'client/children.c', 'client/cluster.c', 'client/declared.c',
+  'client/freeze.c', 'client/history.c', 'client/hold.c', 'client/holder.c', 'client/job_command.c', 'client/keeper.c',
   'client/label.c', 'client/lease.c', 'client/mount.c', 'client/mounts.c', 'client/name.c', 'client/own_point.c',
   'client/place.c', 'client/policy.c', 'client/records.c', 'client/stems.c',
   'client/process.c', 'client/remount.c', 'client/request.c', 'client/rights.c', 'client/saved.c', 'client/seal.c', 'client/setup.c',

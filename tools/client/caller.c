@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "base/json.h"
-#include "core/base/run_label.h"
 #include "label.h"
 #include "mount.h"
 #include "mounts.h"
@@ -76,9 +75,4 @@ const cJSON *caller_lease(const struct caller *caller, const cJSON *status)
 			found = holder;
 	}
 	return found;
-}
-
-bool holder_has_grace(const cJSON *holder)
-{
-	return json_is(holder, "kind", "lease") && label_has_run(json_text(holder, "owner"));
 }

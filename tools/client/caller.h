@@ -34,7 +34,4 @@ bool caller_runs(const struct caller *caller, const cJSON *holder);
  * spelt some owner labels differently (see label.h). The lease whose label equals caller::owner is then preferred. */
 const cJSON *caller_lease(const struct caller *caller, const cJSON *status);
 
-/* Returns true if this holder or waiter is a lease of `lokt guard --grace`. The "pid" of such a lease is the guard's. */
-bool holder_has_grace(const cJSON *holder);
-
 #endif

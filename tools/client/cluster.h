@@ -20,9 +20,6 @@ const char *host_of(const cJSON *item);
  * host. */
 void host_append(char *out, size_t room, const cJSON *item);
 
-/* Returns true if the status marks `item`, such as a holder, as not "local". Its pid then means nothing on this machine. */
-bool host_is_remote(const cJSON *item);
-
 /* Returns true if `item`, such as a lease in the status, comes from another host. It compares host names, so an item from
  * before this host's reboot still counts as this host's. */
 bool host_is_other(const struct mount *mount, const cJSON *item);

@@ -13,11 +13,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cluster.h"
 #include "base/json.h"
-#include "caller.h"
+#include "holder.h"
 #include "base/processes.h"
-#include "mount.h"
 #include "process.h"
 
 /* A process or a holder at a lock. Lists of these are sorted by the name, then by `start_ns`, then by `pid`. */
@@ -265,12 +263,12 @@ static void processes_look(struct keeper_search *search,
 		process_look(search, process.pid, found);
 }
 
-void keepers_find(const struct mount *mount, cJSON *status)
+void keepers_find(const char *root, cJSON *status)
 {
 	cJSON *locks = cJSON_GetObjectItemCaseSensitive(status, "locks"), *lock;
 	struct keeper_search search = {0};
 
-	if (statx(AT_FDCWD, mount->root, AT_STATX_DONT_SYNC, 0, &search.root) != 0)
+	if (statx(AT_FDCWD, root, AT_STATX_DONT_SYNC, 0, &search.root) != 0)
 		return;
 	if (!locks)
 		lock_note(&search, status);
@@ -308,11 +306,11 @@ static void opener_add(struct keeper_search *search, int64_t pid, const char *pa
 		cJSON_AddItemToArray(search->pids, cJSON_CreateNumber((double)pid));
 }
 
-cJSON *openers_find(const struct mount *mount, const char *path)
+cJSON *openers_find(const char *root, const char *path)
 {
 	struct keeper_search search = {.file = path, .pids = cJSON_CreateArray()};
 
-	if (statx(AT_FDCWD, mount->root, AT_STATX_DONT_SYNC, 0, &search.root) == 0)
+	if (statx(AT_FDCWD, root, AT_STATX_DONT_SYNC, 0, &search.root) == 0)
 		processes_look(&search, opener_add);
 	return search.pids;
 }

@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "children.h"
-#include "cluster.h"
+#include "holder.h"
 #include "core/base/linux.h"
 #include "base/json.h"
 #include "base/output.h"

@@ -10,6 +10,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/spelling.h"
+#include "client/ancestor.h"
 #include "client/caller.h"
 #include "client/cluster.h"
 #include "client/mount.h"
@@ -18,7 +19,6 @@
 #include "client/timed_call.h"
 #include "core/base/spec.h"
 #include "explain/obstacle.h"
-#include "guard/reenter.h"
 
 struct look {
 	struct mount own;
@@ -33,7 +33,7 @@ static bool is_entered(const struct look *look, const cJSON *status, const char 
 	struct caller caller;
 
 	json_each(holder, status, "holders")
-		if (reenter_is_inherited(holder, name))
+		if (ancestor_has_hold(holder, name, false))
 			return true;
 	caller_find(&caller, &look->own, look->request->owner);
 	return look->under_lease && caller_lease(&caller, status);

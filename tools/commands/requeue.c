@@ -16,6 +16,7 @@
 #include "client/cluster.h"
 #include "client/declared.h"
 #include "client/freeze.h"
+#include "client/holder.h"
 #include "client/mount.h"
 #include "client/name.h"
 #include "client/request.h"

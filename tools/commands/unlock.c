@@ -8,11 +8,11 @@
 
 #include "base/args.h"
 #include "base/str.h"
-#include "client/caller.h"
 #include "client/cluster.h"
 #include "client/declared.h"
 #include "base/duration.h"
 #include "client/hold.h"
+#include "client/holder.h"
 #include "base/json.h"
 #include "client/label.h"
 #include "client/lease.h"

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "client/cluster.h"
+#include "client/holder.h"
 #include "base/json.h"
 #include "client/process.h"
 #include "client/target.h"

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "client/cluster.h"
+#include "client/holder.h"
 #include "base/duration.h"
 #include "base/json.h"
 #include "base/prose.h"
@@ -180,7 +181,8 @@ void lockfile_judge(
 	cJSON_AddStringToObject(status, "verdict", uses[lockfile->use]);
 	cJSON_AddStringToObject(status, "because", lockfile->because);
 	if (json_int(file, "opens", 0) > 0)
-		cJSON_AddItemToObject(file, "open_by", openers_find(&target->mount, target->path));
+		cJSON_AddItemToObject(
+			file, "open_by", openers_find(target->mount.root, target->path));
 	if (cJSON_IsObject(file) && lockfile->clues.pid && !lockfile->clues.guessed) {
 		cJSON_AddNumberToObject(file, "named_pid", (double)lockfile->clues.pid);
 		cJSON_AddStringToObject(file, "named_status", lives[lockfile->clues.life]);

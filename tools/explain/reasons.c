@@ -15,6 +15,7 @@
 #include "base/duration.h"
 #include "event.h"
 #include "client/history.h"
+#include "client/holder.h"
 #include "base/json.h"
 #include "client/keeper.h"
 #include "client/label.h"

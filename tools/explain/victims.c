@@ -10,8 +10,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/processes.h"
-#include "client/caller.h"
-#include "client/cluster.h"
+#include "client/holder.h"
 #include "client/process.h"
 
 #define NAMED 3

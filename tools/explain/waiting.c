@@ -7,6 +7,7 @@
 #include "client/cluster.h"
 #include "base/json.h"
 #include "client/caller.h"
+#include "client/holder.h"
 #include "client/mount.h"
 #include "base/output.h"
 #include "client/process.h"

@@ -8,6 +8,24 @@
 #include "daemon.h"
 #include "fs/system/clock.h"
 #include "fs/system/fuse.h"
+#include "fs/system/process.h"
+
+struct view daemon_view(const struct daemon *daemon)
+{
+	const struct backend *backend = daemon->host.backend;
+
+	return (struct view){
+		.engine = daemon->host.engine,
+		.now = backend->now ? backend->now(&daemon->host) : clock_now(),
+		.host_name = backend->host_name,
+		.cluster = &daemon->host,
+		.host = daemon->host.journal.host,
+		.mount_uid = geteuid(),
+		.pid_status = process_status,
+		.keeper = orphan_keeper,
+		.context = &daemon->orphans,
+	};
+}
 
 /* The modes: what a user may do, as far as the kernel can say it. */
 static mode_t mode_of(uint64_t number)

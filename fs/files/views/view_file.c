@@ -13,8 +13,6 @@
 #include "core/view/metrics.h"
 #include "core/view/reader.h"
 #include "fs/files/common/daemon.h"
-#include "fs/system/clock.h"
-#include "fs/system/process.h"
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/rights.h"
 #include "fs/files/common/text_file.h"
@@ -35,23 +33,6 @@ static const struct handle_type view_type;
 /* The file .ignore. ripgrep would open each lock, and so take it. Its version 13 overlooks a pattern that begins with a slash
  * if the search starts in locks/. */
 static const char ignore_text[] = "**/locks/*\n!/files/**/locks/*\n!/run/**/locks/*\n";
-
-struct view daemon_view(const struct daemon *daemon)
-{
-	const struct backend *backend = daemon->host.backend;
-
-	return (struct view){
-		.engine = daemon->host.engine,
-		.now = backend->now ? backend->now(&daemon->host) : clock_now(),
-		.host_name = backend->host_name,
-		.cluster = &daemon->host,
-		.host = daemon->host.journal.host,
-		.mount_uid = geteuid(),
-		.pid_status = process_status,
-		.keeper = orphan_keeper,
-		.context = &daemon->orphans,
-	};
-}
 
 /* Writes the members of status.json that show the engine. An engine that is not loaded must not look idle. */
 static void state_render(const struct daemon *daemon, const struct view *view, struct text *text)

@@ -9,7 +9,7 @@
 
 #include "explain/heirs.h"
 #include "client/freeze.h"
-#include "client/cluster.h"
+#include "client/holder.h"
 #include "base/json.h"
 #include "client/keeper.h"
 #include "base/output.h"
@@ -147,7 +147,7 @@ void people_check(struct doctor *doctor)
 {
 	if (!doctor->status)
 		return;
-	keepers_find(&doctor->mount, doctor->status);
+	keepers_find(doctor->mount.root, doctor->status);
 	holders_check(doctor);
 	freezes_check(doctor);
 	cooldowns_check(doctor);

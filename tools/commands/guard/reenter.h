@@ -30,10 +30,6 @@ int reenter_await(struct mount *mount, const char *flag, struct request *request
  * keep the lock. */
 bool reenter_find(struct duty *duty, char slots[SLOTS_TEXT], bool lease);
 
-/* Returns true if this process or an ancestor has the hold `holder`, which is an element of "holders" in the status of
- * the lock `name`. */
-bool reenter_is_inherited(const cJSON *holder, const char *name);
-
 /* Writes the name of the memfd that a guard --reenter keeps open while it uses the hold with this token. The outer warden
  * looks for that name in /proc/PID/fd. */
 void marker_name(char out[MARKER_TEXT], uint64_t token);

@@ -6,7 +6,7 @@
 
 #include "base/duration.h"
 #include "base/json.h"
-#include "client/caller.h"
+#include "client/holder.h"
 #include "client/label.h"
 #include "client/records.h"
 #include "explain/event.h"

@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "base/str.h"
-#include "client/cluster.h"
+#include "client/holder.h"
 #include "base/duration.h"
 #include "base/json.h"
 #include "client/job_command.h"

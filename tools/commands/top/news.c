@@ -9,6 +9,7 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "client/keeper.h"
+#include "client/mount.h"
 #include "base/output.h"
 #include "explain/cooldown.h"
 #include "top.h"
@@ -112,7 +113,7 @@ static void status_take(struct top *top, const char *text)
 	cJSON *status = json_parse(text);
 
 	if (status)
-		keepers_find(top->mount, status);
+		keepers_find(top->mount->root, status);
 	if (json_count(status, "locks") > 0)
 		next_runs_note(top->mount, status, NULL);
 	if (status && rows_set(&top->rows, status, top->filter, top->order)) {

@@ -1,0 +1,47 @@
+/* See ancestor.h. */
+#include "ancestor.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/json.h"
+#include "holder.h"
+#include "process.h"
+
+/* Returns true if process `pid` has the hold that `holder` describes. A matching pid and start time prove that. But the pid
+ * differs in a container, or if the process inherited the hold from a guard that has returned. The process must then have
+ * the lock open or, since a --grace lease has no descriptor, be a guard or warden of `name`. That evidence counts if
+ * LOKT_TOKEN has `named` the hold or, unless `strict` is true, if the process has the holder's start time. */
+static bool has_hold(int64_t pid, const cJSON *holder, const char *name, bool strict, bool named)
+{
+	const bool coeval = json_int(holder, "pid_start_ns", 0) == process_start_ns(pid);
+
+	if (coeval && json_int(holder, "pid", 0) == pid)
+		return true;
+	if (!named && (strict || !coeval))
+		return false;
+	return holder_has_grace(holder) ? process_is_guard(pid) && guard_has_argument(pid, name)
+					: process_has_lock(pid, name) > 0;
+}
+
+/* A guard of another name replaces LOKT_TOKEN for its command. So unless `strict` is true, an ancestor's LOKT_TOKEN counts too. */
+bool ancestor_has_hold(const cJSON *holder, const char *name, bool strict)
+{
+	const int64_t token = json_int(holder, "token", 0);
+	const char *own = getenv("LOKT_TOKEN");
+	bool named = own && strtoll(own, NULL, 10) == token;
+	char variable[64];
+
+	if (host_is_remote(holder) ||
+		(json_is(holder, "kind", "lease") && !holder_has_grace(holder)))
+		return false;
+	snprintf(variable, sizeof(variable), "LOKT_TOKEN=%" PRId64, token);
+	for (int64_t pid = process_self(); pid > 0; pid = process_parent(pid)) {
+		if (own && !named && !strict)
+			named = process_has_variable(pid, variable);
+		if (has_hold(pid, holder, name, strict, named))
+			return true;
+	}
+	return false;
+}
