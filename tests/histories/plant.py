@@ -98,8 +98,8 @@ FAULTS = {
         "\t}\n"),
     "rights": (  # a grant is answered although its waiter has lost the right
         "rights.c",
-        "\tif (!rights_lack(daemon, req, spec->names))\n",
-        "\tif (!rights_lack(daemon, req, spec->names) || planted(\"rights\", 1))\n"),
+        "NODE_DECLARED), \"\") != NULL;\n",
+        "NODE_DECLARED), \"\") != NULL && !planted(\"rights\", 1);\n"),
 }
 
 

@@ -106,14 +106,11 @@ bool rights_is_return(const struct carry_file *file)
 	return file->kind == CARRY_LEASE && !file->inode;
 }
 
-bool rights_return(struct daemon *daemon, fuse_req_t req, const struct spec *spec, uint64_t claim)
+void rights_return(struct daemon *daemon, uint64_t claim)
 {
-	if (!rights_lack(daemon, req, spec->names))
-		return false;
 	if (daemon->host.backend->single)
 		return_note(daemon, engine_token(daemon->host.engine, claim));
 	host_step(&daemon->host,
 		&(struct event){.kind = EVENT_WITHDRAW, .id = claim, .reason = REASON_DECLARED});
 	host_step(&daemon->host, &(struct event){.kind = EVENT_CLOSE, .id = claim});
-	return true;
 }

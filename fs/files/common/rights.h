@@ -24,16 +24,15 @@ void rights_ask(
  * Returns the result for actor::group, which is all zeros if no group matters. */
 struct group_note rights_to_freeze(const struct daemon *daemon, fuse_req_t req, const char *name);
 
-/* Checks the sender's right to the spec's names again before a grant is answered. The declarations may have changed, or
- * this host may have been behind. Returns false if the grant stands. Returns true after it has withdrawn the grant
- * `claim`, and the request must then fail with EACCES. */
-bool rights_return(struct daemon *daemon, fuse_req_t req, const struct spec *spec, uint64_t claim);
+/* Withdraws the grant `claim`, whose request must then fail with EACCES. Call it if rights_lack() is true just before the
+ * grant is answered: the declarations may have changed since the request arrived, or this host may have been behind. */
+void rights_return(struct daemon *daemon, uint64_t claim);
 
 /* Returns true if this entry in the carry's table of open files is no open file, but a marker left by rights_return().
  * The marker has the token of a grant that the previous server was withdrawing when it crashed. */
 bool rights_is_return(const struct carry_file *file);
 
-/* Returns true if declared/ has any file. Otherwise no name is restricted, so the caller can skip rights_return() and
+/* Returns true if declared/ has any file. Otherwise no name is restricted, so the caller can skip rights_lack() and
  * the parsing of its spec. */
 bool rights_matter(const struct daemon *daemon);
 

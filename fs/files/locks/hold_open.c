@@ -121,8 +121,8 @@ static bool hold_respec(const struct daemon *daemon, const struct hold *hold, st
 	return true;
 }
 
-/* Returns true if the opener has no right to the grant `claim`. It has then been given back. */
-static bool hold_is_barred(struct daemon *daemon, const struct hold *hold, uint64_t claim)
+/* Returns true if the opener has no right to the grant that is being answered. */
+static bool hold_is_barred(const struct daemon *daemon, const struct hold *hold)
 {
 	const bool waited = daemon->carry.waits[hold->handle.asked.wait].since_ns & CARRY_WAITS;
 	struct spec spec;
@@ -131,7 +131,7 @@ static bool hold_is_barred(struct daemon *daemon, const struct hold *hold, uint6
 	if (!waited && !daemon->revival && daemon->host.backend->single)
 		return false;
 	return rights_matter(daemon) && hold_respec(daemon, hold, &spec) &&
-		rights_return(daemon, hold->request.req, &spec, claim);
+		rights_lack(daemon, hold->request.req, spec.names);
 }
 
 /* Returns true if the gate has taken an open back in place of this answer. */
@@ -157,9 +157,10 @@ static void hold_done(struct daemon *daemon, struct request *request, enum err e
 {
 	struct hold *hold = container_of(request, struct hold, request);
 
-	if (err == OK && !hold_is_checked(daemon, hold) &&
-		hold_is_barred(daemon, hold, daemon->call.claim))
+	if (err == OK && !hold_is_checked(daemon, hold) && hold_is_barred(daemon, hold)) {
+		rights_return(daemon, daemon->call.claim);
 		err = ERR_DECLARED;
+	}
 	if (hold_is_retaken(daemon, hold, err))
 		return;
 	fuse_req_t req = hold_take(hold);
@@ -262,7 +263,8 @@ static struct hold *hold_create(
 static void hold_grant_again(struct daemon *daemon, struct hold *hold, uint64_t token)
 {
 	hold->id = engine_replayed(token);
-	if (hold_is_barred(daemon, hold, hold->id)) {
+	if (hold_is_barred(daemon, hold)) {
+		rights_return(daemon, hold->id);
 		hold_refuse(daemon, hold, hold_take(hold), EACCES);
 		return;
 	}
