@@ -119,17 +119,9 @@ void declared_description(
 	free(text);
 }
 
-/* Unlike mount_status(), this does not search /proc for keepers. */
-static cJSON *status_read(const struct mount *mount, const char *name)
-{
-	char path[PATH_MAX];
-
-	return mount_status_path(mount, name, path) == 0 ? json_read(path) : NULL;
-}
-
 bool declared_bars(const struct mount *mount, const char *name)
 {
-	cJSON *status = status_read(mount, name);
+	cJSON *status = mount_status_read(mount, name);
 	const bool bars = rights_lack(json_object(status, "declared"));
 
 	cJSON_Delete(status);
@@ -138,7 +130,7 @@ bool declared_bars(const struct mount *mount, const char *name)
 
 int64_t declared_size(const struct mount *mount, const char *name)
 {
-	cJSON *status = status_read(mount, name);
+	cJSON *status = mount_status_read(mount, name);
 
 	if (!status)
 		return -1;

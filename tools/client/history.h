@@ -29,7 +29,7 @@ struct bookmark {
 	int64_t taken_ms; /* when it was the last line, on CLOCK_MONOTONIC */
 };
 
-/* Returns a bookmark of the log's newest line. `summary` is the parsed mount_summary(), or NULL if that failed.
+/* Returns a bookmark of the log's newest line. `summary` is from mount_summary_read(), or NULL if that failed.
  * `asked_ms` is the monotonic time before that call. */
 struct bookmark history_bookmark(const cJSON *summary, int64_t asked_ms);
 

@@ -85,8 +85,7 @@ bool records_lack(char out[RECORDS_TEXT], const struct mount *mount, const cJSON
 
 bool records_lack_acks(char out[RECORDS_TEXT], const struct mount *mount)
 {
-	char *text = mount_summary(mount);
-	cJSON *status = text ? json_parse(text) : NULL;
+	cJSON *status = mount_summary_read(mount);
 	const bool lack = status && rules_of(status) < ACKS_RULES;
 
 	if (lack && json_object(status, "cluster"))
@@ -94,7 +93,6 @@ bool records_lack_acks(char out[RECORDS_TEXT], const struct mount *mount)
 	else if (lack)
 		old_daemon_spell(out, mount);
 	cJSON_Delete(status);
-	free(text);
 	return lack;
 }
 

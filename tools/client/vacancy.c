@@ -50,8 +50,7 @@ static int lock_doubt(const struct mount *mount, const cJSON *lock)
 
 static int status_doubt(const struct mount *mount, const char *name)
 {
-	char path[PATH_MAX];
-	cJSON *status = mount_status_path(mount, name, path) == 0 ? json_read(path) : NULL;
+	cJSON *status = mount_status_read(mount, name);
 	int doubt = lock_doubt(mount, status);
 
 	json_each(lock, status, "locks")
@@ -63,13 +62,11 @@ static int status_doubt(const struct mount *mount, const char *name)
 
 static bool mount_is_young(const struct mount *mount)
 {
-	char *text = mount_summary(mount);
-	cJSON *summary = text ? json_parse(text) : NULL;
+	cJSON *summary = mount_summary_read(mount);
 	const char *started = json_text(json_object(summary, "daemon"), "started_ts");
 	const bool young = moment_age_ms(started) < YOUNG_MS;
 
 	cJSON_Delete(summary);
-	free(text);
 	return young;
 }
 

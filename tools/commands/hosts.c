@@ -130,8 +130,7 @@ static void tables_print(const cJSON *status, const cJSON *cluster)
 
 int hosts_show(const struct mount *mount, bool json)
 {
-	char path[PATH_MAX];
-	cJSON *status = mount_status_path(mount, NULL, path) == 0 ? json_read(path) : NULL;
+	cJSON *status = mount_status_read(mount, NULL);
 	const cJSON *cluster = json_object(status, "cluster");
 	const int code = cluster ? CODE_OK : CODE_NOT_FOUND;
 

@@ -39,14 +39,12 @@ void requeue_begin(struct requeue *requeue)
 	requeue->waits = !requeue->request->try && requeue->timeout_ms != 0;
 	if (!requeue->waits)
 		return;
-	char *text = mount_summary(requeue->mount);
-	cJSON *summary = text ? json_parse(text) : NULL;
+	cJSON *summary = mount_summary_read(requeue->mount);
 
 	requeue->bookmark = history_bookmark(summary, requeue->began_ms);
 	snprintf(requeue->cluster, sizeof(requeue->cluster), "%s",
 		json_text(json_object(summary, "cluster"), "id"));
 	cJSON_Delete(summary);
-	free(text);
 }
 
 /* A search for a request that has superseded ours. */
@@ -187,13 +185,13 @@ static void timeout_shorten(const struct requeue *requeue)
 /* Reads the mount's default for a request without a timeout, since a repeated request would get all of it again. */
 static void timeout_resolve(struct requeue *requeue)
 {
-	char *text = requeue->timeout_ms == DURATION_UNSET ? mount_summary(requeue->mount) : NULL;
-	cJSON *summary = text ? json_parse(text) : NULL;
+	if (requeue->timeout_ms != DURATION_UNSET)
+		return;
+	cJSON *summary = mount_summary_read(requeue->mount);
 
 	if (summary)
 		requeue->timeout_ms = json_int(summary, "timeout_ms", DURATION_NONE);
 	cJSON_Delete(summary);
-	free(text);
 }
 
 /* Only the same spec gets its place back, so the next request must keep its timeout. But a pause may have lasted over a

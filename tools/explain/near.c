@@ -85,7 +85,7 @@ static bool mount_knows(const struct mount *mount, const char *name)
 
 	if (mount_path(mount, "jobs", name, path) == 0 && access(path, F_OK) == 0)
 		return true;
-	cJSON *status = mount_status_path(mount, name, path) == 0 ? json_read(path) : NULL;
+	cJSON *status = mount_status_read(mount, name);
 	const bool knows = !status || json_object(status, "holder") ||
 		json_count(status, "waiters") > 0 || json_object(status, "cooldown") ||
 		freezes_have(status, name) ||

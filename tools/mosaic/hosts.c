@@ -17,8 +17,7 @@ void host_name_clean(char *name)
 /* Returns the object `cluster` of a host's status, or NULL. The caller deletes it. */
 static cJSON *cluster_read(const struct host *host)
 {
-	char path[PATH_MAX];
-	cJSON *status = mount_status_path(&host->mount, NULL, path) == 0 ? json_read(path) : NULL;
+	cJSON *status = mount_status_read(&host->mount, NULL);
 	cJSON *cluster = cJSON_DetachItemFromObject(status, "cluster");
 
 	cJSON_Delete(status);

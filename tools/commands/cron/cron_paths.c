@@ -90,11 +90,9 @@ void cron_mounts_warn(const struct crontab *crontab)
 		if (mounts_at_boot(&crontab->lines[i]))
 			return;
 	for (const struct cron_mount *at = found; at; at = at->next) {
-		char *text = mount_summary(&at->mount);
-		cJSON *summary = text ? json_parse(text) : NULL;
+		cJSON *summary = mount_summary_read(&at->mount);
 
 		boot_warn(at->mount.root, summary);
 		cJSON_Delete(summary);
-		free(text);
 	}
 }

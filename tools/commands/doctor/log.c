@@ -131,9 +131,7 @@ static void head_check(struct doctor *doctor, const cJSON *log, const char *line
 
 static char *metrics_slurp(const void *data)
 {
-	char path[PATH_MAX];
-
-	return mount_path(data, "", "metrics", path) == 0 ? json_slurp(path) : NULL;
+	return mount_slurp(data, "metrics");
 }
 
 char *doctor_metrics(const struct doctor *doctor)

@@ -96,9 +96,7 @@ static void any_find(struct doctor *doctor)
 
 static char *status_slurp(const void *data)
 {
-	char path[PATH_MAX];
-
-	return mount_status_path(data, NULL, path) == 0 ? json_slurp(path) : NULL;
+	return mount_slurp(data, "status.json");
 }
 
 static void answer_refused(struct doctor *doctor, int err)

@@ -39,8 +39,7 @@ static void lack_say(const struct mount *mount, const char *status, const char *
 /* Returns true, after a message, if the mount grants no lock. */
 static bool mount_refuses(const struct mount *mount)
 {
-	char path[PATH_MAX];
-	char *metrics = mount_path(mount, "", "metrics", path) == 0 ? json_slurp(path) : NULL;
+	char *metrics = mount_slurp(mount, "metrics");
 	const bool refuses = metrics && strstr(metrics, "\nlokt_log_writable 0");
 
 	if (refuses)
@@ -56,10 +55,9 @@ static char *sample_write(const struct mount *mount)
 {
 	const bool current = cluster_confirm(mount, "@all") != CURRENT_UNKNOWN;
 	const char *point = json_format(cJSON_CreateString(mount->root));
-	char path[PATH_MAX], *text = NULL;
-	char *status = mount_status_path(mount, NULL, path) == 0 ? json_slurp(path) : NULL;
-	char *records =
-		status && mount_path(mount, "", "jobs.json", path) == 0 ? json_slurp(path) : NULL;
+	char *text = NULL;
+	char *status = mount_slurp(mount, "status.json");
+	char *records = status ? mount_slurp(mount, "jobs.json") : NULL;
 
 	if (!status || (!records && errno != ENOENT))
 		refusal_say(mount, DEED_READ, "jobs", errno, 0);

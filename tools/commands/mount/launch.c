@@ -49,11 +49,9 @@ static pid_t server_find(const char *point, char state[PATH_MAX + 8])
 	bool ours = false;
 
 	strcpy(mount.root, point);
-	char *text = mount_summary(&mount);
-	cJSON *status = text ? json_parse(text) : NULL;
+	cJSON *status = mount_summary_read(&mount);
 	const pid_t pid = (pid_t)json_int(json_object(status, "daemon"), "pid", 0);
 
-	free(text);
 	cJSON_Delete(status);
 	snprintf(path, sizeof(path), "/proc/%d/cmdline", pid);
 	FILE *file = fopen(path, "re");

@@ -11,6 +11,7 @@
 #include "base/output.h"
 #include "client/cluster.h"
 #include "client/hold.h"
+#include "client/records.h"
 #include "client/remount.h"
 #include "client/vacancy.h"
 #include "core/base/word.h"
@@ -75,10 +76,8 @@ void site_close(struct site *site)
 /* Returns false after a message if the mount may have watches that it does not show. */
 static bool jobs_read(struct site *site)
 {
-	char path[PATH_MAX];
-
 	cJSON_Delete(site->jobs);
-	site->jobs = mount_path(&site->mount, "", "jobs.json", path) ? NULL : json_read(path);
+	site->jobs = records_read(&site->mount, NULL);
 	if (!site->jobs && errno != ENOENT)
 		say("cannot %s: cannot read jobs.json: %s; run lokt doctor", site->verb,
 			strerror(errno));

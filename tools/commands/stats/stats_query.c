@@ -172,13 +172,12 @@ static int pass_run(struct stats_query *query, const cJSON *status)
 
 int stats_query_run(struct stats_query *query)
 {
-	char path[PATH_MAX];
-	int err = mount_status_path(&query->target.mount, NULL, path);
-	cJSON *status = err ? NULL : json_read(path);
+	cJSON *status = mount_status_read(&query->target.mount, NULL);
+	int err;
 
 	tally_init(&query->tally);
 	if (!status)
-		return err ? err : errno;
+		return errno;
 	if (!moment_parse(json_text(status, "now"), MOMENT_LAST, &query->now_ms))
 		query->now_ms = moment_now_ms();
 	err = pass_run(query, status);

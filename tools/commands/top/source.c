@@ -68,9 +68,7 @@ static bool tell_end(const struct source *source, int err)
 
 static bool jobs_tell(const struct source *source)
 {
-	char path[PATH_MAX];
-	char *text =
-		mount_path(source->mount, "", "jobs.json", path) == 0 ? json_slurp(path) : NULL;
+	char *text = mount_slurp(source->mount, "jobs.json");
 	const bool on = tell(source, NEWS_JOBS, text ? text : "");
 
 	free(text);
@@ -81,17 +79,17 @@ static bool jobs_tell(const struct source *source)
 static bool look(struct source *source)
 {
 	static const char line[] = "\nlokt_log_writable ";
-	char path[PATH_MAX], *text = NULL, *at;
+	char *text = NULL, *at;
 	bool on;
 
 	source->looked_ms = monotonic_ms();
 	source->changed = source->ready = false;
 	source->rest_ms = NEVER;
-	if (mount_path(source->mount, "", "status.json", path) != 0 || !(text = json_slurp(path)))
+	if (!(text = mount_slurp(source->mount, "status.json")))
 		return tell_end(source, errno);
 	on = tell(source, NEWS_STATUS, text) && jobs_tell(source);
 	free(text);
-	text = mount_path(source->mount, "", "metrics", path) == 0 ? json_slurp(path) : NULL;
+	text = mount_slurp(source->mount, "metrics");
 	at = text ? strstr(text, line) : NULL;
 	if (at && on)
 		on = tell(source, NEWS_WRITABLE, at[sizeof(line) - 1] == '0' ? "0" : "1");
