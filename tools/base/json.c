@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "core/base/text.h"
 #include "output.h"
 #include "spelling.h"
 
@@ -248,10 +249,13 @@ bool json_u64(const char *line, const char *key, uint64_t *value)
 	return errno == 0;
 }
 
-void json_begin(const char *key, const char *text)
+void json_object_print(struct text *text)
 {
-	printf("{\"%s\":\"", key);
-	for (; *text; text++)
-		printf("%s%c", *text == '"' || *text == '\\' ? "\\" : "", *text);
-	putchar('"');
+	text_put(text, "}\n");
+	if (text->failed) {
+		say("out of memory");
+		exit(CODE_ERROR);
+	}
+	fwrite(text->data, 1, text->len, stdout);
+	text_finish(text);
 }

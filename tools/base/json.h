@@ -8,6 +8,8 @@
 
 #include "json_exact.h"
 
+struct text;
+
 /* Runs its body with `item` declared as each element of an array, which may be NULL. */
 #define json_each_in(item, array)                                                                  \
 	for (const cJSON *item = cJSON_GetArrayItem(array, 0); item; item = item->next)
@@ -58,7 +60,7 @@ int json_copy(const char *path);
  * like the key, for its quotes would be escaped. False if there is none. */
 bool json_u64(const char *line, const char *key, uint64_t *value);
 
-/* Prints the beginning of an object, {"key":"text". The text must be clean. */
-void json_begin(const char *key, const char *text);
+/* Closes the object in `text`, prints it as a line, and frees it. Ends the program if memory has run out. */
+void json_object_print(struct text *text);
 
 #endif

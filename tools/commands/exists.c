@@ -17,6 +17,7 @@
 #include "explain/refusal.h"
 #include "client/target.h"
 #include "client/vacancy.h"
+#include "core/base/text.h"
 #include "core/base/word.h"
 
 #define PAUSE_MAX_MS 500 /* between two looks of lokt wait */
@@ -65,8 +66,13 @@ int exists_main(int argc, char **argv)
 	if (code != CODE_OK)
 		return code;
 	if (json) {
-		json_begin("name", target.name);
-		printf(",\"exists\":%s}\n", held ? "true" : "false");
+		struct text text = {0};
+
+		text_put(&text, "{");
+		text_key_string(&text, "name", target.name);
+		text_key(&text, "exists");
+		text_put(&text, held ? "true" : "false");
+		json_object_print(&text);
 	}
 	return output_end(held ? CODE_OK : CODE_NOT_FOUND);
 }

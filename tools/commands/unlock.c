@@ -20,6 +20,7 @@
 #include "client/name.h"
 #include "base/output.h"
 #include "core/base/outcome.h"
+#include "core/base/text.h"
 #include "explain/leases.h"
 #include "explain/refusal.h"
 #include "explain/victims.h"
@@ -347,10 +348,15 @@ static int unlock_force(const struct wish *wish, cJSON *tokens, bool *cleared)
 static void tokens_print(const struct wish *wish, const cJSON *tokens, bool cleared)
 {
 	char *list = json_format(tokens);
+	struct text text = {0};
 
-	json_begin("name", wish->target.name);
-	printf(",\"released\":%s%s}\n", list ? list : "[]",
-		cleared ? ",\"cooldown_cleared\":true" : "");
+	text_put(&text, "{");
+	text_key_string(&text, "name", wish->target.name);
+	text_key(&text, "released");
+	text_put(&text, list ? list : "[]");
+	if (cleared)
+		text_put(&text, ",\"cooldown_cleared\":true");
+	json_object_print(&text);
 	cJSON_free(list);
 }
 

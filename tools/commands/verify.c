@@ -18,6 +18,7 @@
 #include "explain/refusal.h"
 #include "client/saved.h"
 #include "client/seal.h"
+#include "core/base/text.h"
 
 /* A log while it is read. */
 struct verify {
@@ -247,20 +248,33 @@ static int verify_open(struct verify *verify, int *fd)
 	return err;
 }
 
+static void verdict_print_json(const struct verify *verify)
+{
+	struct text text = {0};
+
+	if (*verify->wrong) {
+		text_put(&text, "{\"intact\":false");
+		text_key_u64(&text, "line", verify->read + 1);
+		text_key_string(&text, "reason", verify->wrong);
+	} else {
+		text_put(&text, "{\"intact\":true");
+		text_key_u64(&text, "lines", verify->lines);
+		text_key_u64(&text, "first_seq", verify->first);
+		text_key_u64(&text, "last_seq", verify->last);
+		text_key_string(&text, "prev", verify->prev);
+		text_key_string(&text, "h", verify->h);
+		if (verify->cluster) {
+			text_key_u64(&text, "gaps", verify->gaps);
+			text_key_u64(&text, "missing", verify->missing);
+		}
+	}
+	json_object_print(&text);
+}
+
 static void verify_print(const struct verify *verify)
 {
-	char gaps[80] = "";
-
-	if (verify->cluster)
-		snprintf(gaps, sizeof(gaps), ",\"gaps\":%" PRIu64 ",\"missing\":%" PRIu64,
-			verify->gaps, verify->missing);
-	if (verify->json && *verify->wrong)
-		printf("{\"intact\":false,\"line\":%" PRIu64 ",\"reason\":\"%s\"}\n",
-			verify->read + 1, verify->wrong);
-	else if (verify->json)
-		printf("{\"intact\":true,\"lines\":%" PRIu64 ",\"first_seq\":%" PRIu64
-		       ",\"last_seq\":%" PRIu64 ",\"prev\":\"%s\",\"h\":\"%s\"%s}\n",
-			verify->lines, verify->first, verify->last, verify->prev, verify->h, gaps);
+	if (verify->json)
+		verdict_print_json(verify);
 	if (verify->whole)
 		say("%s: %s", verify->what, verify->wrong);
 	else if (*verify->wrong)
