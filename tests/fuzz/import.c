@@ -45,7 +45,8 @@ static enum file_kind kind_of(
 {
 	enum file_kind kind = FILE_KINDS;
 
-	for (const struct file *file = archive->files; file < archive->files + count; file++) {
+	for (const struct file *file = archive->files.at; file < archive->files.at + count;
+		file++) {
 		if (strlen(file->path) != len || memcmp(file->path, path, len) != 0)
 			continue;
 		CHECK(kind == FILE_KINDS);
@@ -57,19 +58,19 @@ static enum file_kind kind_of(
 /* A path leads only through folders that the import has made before. */
 static void path_check(const struct archive *archive, size_t index)
 {
-	const struct file *file = &archive->files[index];
+	const struct file *file = &archive->files.at[index];
 	char framed[PATH_MAX + 2];
 
 	CHECK(snprintf(framed, sizeof(framed), "/%s/", file->path) < (int)sizeof(framed));
 	CHECK(!strstr(framed, "//") && !strstr(framed, "/./") && !strstr(framed, "/../"));
-	CHECK(kind_of(archive, archive->n_files, file->path, strlen(file->path)) == file->kind);
+	CHECK(kind_of(archive, archive->files.count, file->path, strlen(file->path)) == file->kind);
 	for (const char *at = file->path; (at = strchr(at, '/')); at++)
 		CHECK(kind_of(archive, index, file->path, (size_t)(at - file->path)) ==
 			FILE_FOLDER);
 	if (file->kind != FILE_HARDLINK)
 		return;
 	const enum file_kind kind =
-		kind_of(archive, archive->n_files, file->data.data, file->data.len);
+		kind_of(archive, archive->files.count, file->data.data, file->data.len);
 
 	CHECK(kind == FILE_PLAIN || kind == FILE_SYMLINK);
 }
@@ -86,19 +87,19 @@ static void term_check(const struct term *a, const struct term *b)
 static void same_check(const struct archive *a, const struct archive *b)
 {
 	CHECK(a->next_token == b->next_token && a->exported_ms == b->exported_ms);
-	CHECK(a->n_terms == b->n_terms && a->n_files == b->n_files);
-	for (size_t i = 0; i < a->n_terms; i++)
-		term_check(&a->terms[i], &b->terms[i]);
-	CHECK(a->n_watches == b->n_watches);
-	for (size_t i = 0; i < a->n_watches; i++) {
-		const struct watch *watch = &a->watches[i];
+	CHECK(a->terms.count == b->terms.count && a->files.count == b->files.count);
+	for (size_t i = 0; i < a->terms.count; i++)
+		term_check(&a->terms.at[i], &b->terms.at[i]);
+	CHECK(a->watches.count == b->watches.count);
+	for (size_t i = 0; i < a->watches.count; i++) {
+		const struct watch *watch = &a->watches.at[i];
 
-		CHECK(archive_find_watch(b, watch) == &b->watches[i]);
-		CHECK(watch->overdue_ms == b->watches[i].overdue_ms);
+		CHECK(archive_find_watch(b, watch) == &b->watches.at[i]);
+		CHECK(watch->overdue_ms == b->watches.at[i].overdue_ms);
 		CHECK(watch->overdue_ms > 0 && watch->overdue_ms <= (int64_t)OVERDUE_MAX_MS);
 	}
-	for (size_t i = 0; i < a->n_files; i++) {
-		const struct file *file = &a->files[i], *other = &b->files[i];
+	for (size_t i = 0; i < a->files.count; i++) {
+		const struct file *file = &a->files.at[i], *other = &b->files.at[i];
 
 		CHECK(file->kind == other->kind && strcmp(file->path, other->path) == 0);
 		CHECK(memcmp(&file->stat, &other->stat, sizeof(file->stat)) == 0);
@@ -145,9 +146,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (size_t i = 0; i < size; i++)
 		bit = bit * 31 + data[i];
 	if (archive_take(&archive, data, size)) {
-		for (size_t i = 0; i < archive.n_terms; i++)
-			CHECK(archive.terms[i].token < archive.next_token);
-		for (size_t i = 0; i < archive.n_files; i++)
+		for (size_t i = 0; i < archive.terms.count; i++)
+			CHECK(archive.terms.at[i].token < archive.next_token);
+		for (size_t i = 0; i < archive.files.count; i++)
 			path_check(&archive, i);
 		export_check(&archive, bit);
 	}

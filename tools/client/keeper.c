@@ -16,6 +16,7 @@
 #include "base/json.h"
 #include "holder.h"
 #include "base/processes.h"
+#include "core/base/array.h"
 #include "process.h"
 
 /* A process or a holder at a lock. Lists of these are sorted by the name, then by `start_ns`, then by `pid`. */
@@ -26,8 +27,7 @@ struct party {
 };
 
 struct parties {
-	struct party *all; /* owned */
-	size_t count, room;
+	ARRAY(struct party);
 };
 
 /* The holders without their opener, and the mount that they belong to. */
@@ -43,22 +43,6 @@ struct keeper_search {
 	const char *file;  /* openers_find(): the path, and the pids found */
 	cJSON *pids;
 };
-
-/* Returns false if there is no memory. */
-static bool party_add(struct parties *parties, struct party party)
-{
-	if (parties->count == parties->room) {
-		const size_t room = parties->room * 2 + 16;
-		struct party *all = reallocarray(parties->all, room, sizeof(*all));
-
-		if (!all)
-			return false;
-		parties->all = all;
-		parties->room = room;
-	}
-	parties->all[parties->count++] = party;
-	return true;
-}
 
 static int name_compare(const void *a, const void *b)
 {
@@ -80,13 +64,13 @@ static int party_compare(const void *one, const void *other)
 static void parties_sort(struct parties *parties)
 {
 	if (parties->count > 0)
-		qsort(parties->all, parties->count, sizeof(*parties->all), party_compare);
+		qsort(parties->at, parties->count, sizeof(*parties->at), party_compare);
 }
 
 static const struct party *party_find(
 	const struct parties *parties, struct party key, int (*compare)(const void *, const void *))
 {
-	return parties->count ? bsearch(&key, parties->all, parties->count, sizeof(key), compare)
+	return parties->count ? bsearch(&key, parties->at, parties->count, sizeof(key), compare)
 			      : NULL;
 }
 
@@ -137,7 +121,7 @@ static void seen_add(struct keeper_search *search, int64_t pid, const char *path
 			search->last =
 				(struct party){.start_ns = process_start_ns(pid), .pid = pid};
 		search->last.name = left->name;
-		party_add(&search->seen, search->last);
+		array_add(&search->seen, search->last);
 	}
 }
 
@@ -193,11 +177,11 @@ static void lock_note(struct keeper_search *search, const cJSON *lock)
 		const int64_t pid = json_int(holder, "pid", 0);
 
 		if (is_left(search, holder))
-			party_add(&search->left,
-				(struct party){
-					name, json_int(holder, "pid_start_ns", 0), pid, holder});
+			array_add(&search->left,
+				((struct party){
+					name, json_int(holder, "pid_start_ns", 0), pid, holder}));
 		else if (!host_is_remote(holder))
-			party_add(&search->present, (struct party){.name = name, .pid = pid});
+			array_add(&search->present, ((struct party){.name = name, .pid = pid}));
 	}
 }
 
@@ -208,8 +192,8 @@ static const struct party *keepers_list(
 {
 	struct party *first = NULL, *end = NULL;
 
-	for (; *at < search->seen.count && name_compare(&search->seen.all[*at], left) <= 0; ++*at) {
-		struct party *seen = &search->seen.all[*at];
+	for (; *at < search->seen.count && name_compare(&search->seen.at[*at], left) <= 0; ++*at) {
+		struct party *seen = &search->seen.at[*at];
 
 		if (seen->start_ns < left->start_ns || (end && end[-1].pid == seen->pid) ||
 			is_anothers(search, seen) ||
@@ -231,7 +215,7 @@ static void keepers_assign(struct keeper_search *search)
 	size_t at = 0;
 
 	for (size_t i = 0; i < search->left.count; i++) {
-		const struct party *left = &search->left.all[i];
+		const struct party *left = &search->left.at[i];
 
 		if (i == 0 || name_compare(left - 1, left) != 0) {
 			cJSON *keepers = cJSON_AddArrayToObject(left->holder, "keepers");
@@ -285,9 +269,9 @@ void keepers_find(const char *root, cJSON *status)
 	cJSON_ArrayForEach(lock, locks) {
 		first_renew(lock);
 	}
-	free(search.left.all);
-	free(search.present.all);
-	free(search.seen.all);
+	free(search.left.at);
+	free(search.present.at);
+	free(search.seen.at);
 }
 
 int64_t keeper_first(const cJSON *holder)

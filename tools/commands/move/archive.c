@@ -16,77 +16,69 @@ const char *const file_words[FILE_KINDS] = {"file", "folder", "symlink", "hardli
 const struct run_key run_keys[RUN_KEYS] = {{"attempt", UINT32_MAX}, {"after_ms", UINT32_MAX},
 	{"run_token", ARCHIVE_NUMBER_MAX}, {"exit", 255}, {"signal", 64}};
 
-static _Noreturn void starve(void)
+_Noreturn void starve(void)
 {
 	say("cannot continue: not enough memory");
 	exit(CODE_ERROR);
 }
 
-void archive_finish(struct archive *archive)
+void *memory_get(size_t size)
 {
-	for (size_t i = 0; i < archive->n_files; i++) {
-		free(archive->files[i].path);
-		text_finish(&archive->files[i].data);
-	}
-	free(archive->files);
-	free(archive->terms);
-	free(archive->watches);
-	free(archive->declared_watches);
-	free(archive->declarations);
-	*archive = (struct archive){0};
+	void *memory = malloc(size);
+
+	if (!memory)
+		starve();
+	return memory;
 }
 
-/* The room is always the next power of two. */
-void *array_grow(void *array, size_t count, size_t size)
+void archive_finish(struct archive *archive)
 {
-	void *grown =
-		count & (count - 1) ? array : reallocarray(array, count ? 2 * count : 1, size);
-
-	if (!grown)
-		starve();
-	return grown;
+	for (size_t i = 0; i < archive->files.count; i++) {
+		free(archive->files.at[i].path);
+		text_finish(&archive->files.at[i].data);
+	}
+	free(archive->files.at);
+	free(archive->terms.at);
+	free(archive->watches.at);
+	free(archive->declared_watches.at);
+	free(archive->declarations.at);
+	*archive = (struct archive){0};
 }
 
 struct term *archive_add_term(struct archive *archive, enum term_kind kind)
 {
-	archive->terms = array_grow(archive->terms, archive->n_terms, sizeof(struct term));
-	archive->terms[archive->n_terms] = (struct term){.kind = kind};
-	return &archive->terms[archive->n_terms++];
+	array_push(&archive->terms, (struct term){.kind = kind});
+	return &archive->terms.at[archive->terms.count - 1];
 }
 
 struct file *archive_add_file(struct archive *archive)
 {
-	archive->files = array_grow(archive->files, archive->n_files, sizeof(struct file));
-	archive->files[archive->n_files] = (struct file){0};
-	return &archive->files[archive->n_files++];
+	array_push(&archive->files, (struct file){0});
+	return &archive->files.at[archive->files.count - 1];
 }
 
 struct watch *archive_add_watch(struct archive *archive)
 {
-	archive->watches = array_grow(archive->watches, archive->n_watches, sizeof(struct watch));
-	archive->watches[archive->n_watches] = (struct watch){0};
-	return &archive->watches[archive->n_watches++];
+	array_push(&archive->watches, (struct watch){0});
+	return &archive->watches.at[archive->watches.count - 1];
 }
 
 struct watch *archive_add_declared_watch(struct archive *archive)
 {
-	archive->declared_watches = array_grow(
-		archive->declared_watches, archive->n_declared_watches, sizeof(struct watch));
-	archive->declared_watches[archive->n_declared_watches] = (struct watch){0};
-	return &archive->declared_watches[archive->n_declared_watches++];
+	array_push(&archive->declared_watches, (struct watch){0});
+	return &archive->declared_watches.at[archive->declared_watches.count - 1];
 }
 
 struct declared_file *archive_add_declaration(struct archive *archive)
 {
-	archive->declarations = array_grow(
-		archive->declarations, archive->n_declarations, sizeof(struct declared_file));
-	archive->declarations[archive->n_declarations] = (struct declared_file){0};
-	return &archive->declarations[archive->n_declarations++];
+	array_push(&archive->declarations, (struct declared_file){0});
+	return &archive->declarations.at[archive->declarations.count - 1];
 }
 
 size_t archive_items(const struct archive *archive)
 {
-	return archive->n_terms + archive->n_watches + archive->n_declarations + archive->n_files;
+	return archive->terms.count + archive->watches.count + archive->declarations.count +
+		archive->files.count;
 }
 
 size_t term_numbers(const struct term *term)
@@ -98,17 +90,15 @@ size_t term_numbers(const struct term *term)
 
 const struct term *archive_find_take(const struct archive *archive)
 {
-	for (size_t i = 0; i < archive->n_terms; i++)
-		if (archive->terms[i].take > 1 && !archive->terms[i].skipped)
-			return &archive->terms[i];
+	for (size_t i = 0; i < archive->terms.count; i++)
+		if (archive->terms.at[i].take > 1 && !archive->terms.at[i].skipped)
+			return &archive->terms.at[i];
 	return NULL;
 }
 
 const struct term *archive_find_new_freeze(const struct archive *archive)
 {
-	for (size_t i = 0; i < archive->n_terms; i++) {
-		const struct term *term = &archive->terms[i];
-
+	array_each(term, &archive->terms) {
 		if (!term->skipped &&
 			(*term->label ||
 				(!name_is_path(term->names) && pattern_is_prefix(term->names))))
@@ -165,27 +155,29 @@ static int declaration_compare(const void *x, const void *y)
 
 void archive_sort(struct archive *archive)
 {
-	if (archive->n_declarations)
-		qsort(archive->declarations, archive->n_declarations, sizeof(struct declared_file),
-			declaration_compare);
-	if (archive->n_watches)
-		qsort(archive->watches, archive->n_watches, sizeof(struct watch), watch_compare);
-	if (archive->n_files)
-		qsort(archive->files, archive->n_files, sizeof(struct file), file_compare);
+	if (archive->declarations.count)
+		qsort(archive->declarations.at, archive->declarations.count,
+			sizeof(struct declared_file), declaration_compare);
+	if (archive->watches.count)
+		qsort(archive->watches.at, archive->watches.count, sizeof(struct watch),
+			watch_compare);
+	if (archive->files.count)
+		qsort(archive->files.at, archive->files.count, sizeof(struct file), file_compare);
 }
 
 struct file *archive_find(const struct archive *archive, const char *path)
 {
-	return archive->n_files
-		? bsearch(path, archive->files, archive->n_files, sizeof(struct file), path_compare)
-		: NULL;
+	return archive->files.count ? bsearch(path, archive->files.at, archive->files.count,
+					      sizeof(struct file), path_compare)
+				    : NULL;
 }
 
 struct watch *archive_find_watch(const struct archive *archive, const struct watch *job)
 {
-	if (!archive->n_watches)
+	if (!archive->watches.count)
 		return NULL;
-	return bsearch(job, archive->watches, archive->n_watches, sizeof(*job), watch_compare);
+	return bsearch(
+		job, archive->watches.at, archive->watches.count, sizeof(*job), watch_compare);
 }
 
 /* A tool may have rewritten the time in any form of RFC 3339. One without a zone would depend on the machine. */
@@ -217,26 +209,23 @@ static void value_sum(struct json_hasher *hasher, const cJSON *value);
 static void children_sum(struct json_hasher *hasher, const cJSON *value)
 {
 	const bool object = cJSON_IsObject(value);
-	const cJSON **children = NULL;
-	size_t count = 0;
+	ARRAY(const cJSON *) children = {0};
 
-	for (const cJSON *child = value->child; child; child = child->next) {
-		children = array_grow(children, count, sizeof(const cJSON *));
-		children[count++] = child;
-	}
-	if (object && count)
-		qsort(children, count, sizeof(const cJSON *), member_compare);
+	for (const cJSON *child = value->child; child; child = child->next)
+		array_push(&children, child);
+	if (object && children.count)
+		qsort(children.at, children.count, sizeof(const cJSON *), member_compare);
 	text_put(&hasher->text, object ? "{" : "[");
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < children.count; i++) {
 		text_put(&hasher->text, i ? "," : "");
 		if (object) {
-			text_string(&hasher->text, children[i]->string);
+			text_string(&hasher->text, children.at[i]->string);
 			text_put(&hasher->text, ":");
 		}
-		value_sum(hasher, children[i]);
+		value_sum(hasher, children.at[i]);
 	}
 	text_put(&hasher->text, object ? "}" : "]");
-	free(children);
+	free(children.at);
 }
 
 static void value_sum(struct json_hasher *hasher, const cJSON *value)

@@ -11,6 +11,7 @@
 
 #include "client/freeze.h"
 #include "commands/declare/file.h"
+#include "core/base/array.h"
 #include "core/base/spec.h"
 #include "core/base/text.h"
 
@@ -102,13 +103,12 @@ struct file {
 
 struct archive {
 	int64_t next_token, exported_ms;
-	struct term *terms;                 /* the freezes, leases and cooldowns; owned */
-	struct file *files;                 /* owned; sorted by path */
-	struct watch *watches;              /* owned; sorted as by archive_sort() */
-	struct declared_file *declarations; /* owned; sorted by pattern_compare() */
+	ARRAY(struct term) terms;                 /* the freezes, leases and cooldowns; owned */
+	ARRAY(struct file) files;                 /* owned; sorted by path */
+	ARRAY(struct watch) watches;              /* owned; sorted as by archive_sort() */
+	ARRAY(struct declared_file) declarations; /* owned; sorted by pattern_compare() */
 	/* The watched jobs that have failed or are overdue, and whose watch comes from a declaration; owned. */
-	struct watch *declared_watches;
-	size_t n_terms, n_files, n_watches, n_declarations, n_declared_watches;
+	ARRAY(struct watch) declared_watches;
 };
 
 /* The words for the values of enum term_kind and enum file_kind, such as "lease" and "folder", for JSON and messages. */
@@ -119,9 +119,15 @@ extern const char *const term_words[TERM_KINDS], *const file_words[FILE_KINDS];
 /* Frees all that an archive owns, and empties it. */
 void archive_finish(struct archive *archive);
 
-/* Grows an array of `count` elements of `size` bytes, so that one more fits. Returns the array, which may have moved.
- * Ends the program if memory runs out. */
-void *array_grow(void *array, size_t count, size_t size);
+/* Says that memory has run out, and ends the program. */
+_Noreturn void starve(void);
+
+/* Like malloc(3), but ends the program if memory runs out. */
+void *memory_get(size_t size);
+
+/* Appends an item to an ARRAY. Ends the program if memory runs out. */
+#define array_push(array, ...)                                                                     \
+	(array_add(array, (__VA_ARGS__)), (array)->failed ? starve() : (void)0)
 
 /* Each of these appends a zeroed item to one of the archive's arrays, and returns the item. The pointer is valid until
  * that array grows again. */

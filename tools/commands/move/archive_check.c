@@ -11,7 +11,7 @@ static const char *file_misfit(const struct archive *archive, const struct file 
 	const struct file *other;
 	char folder[PATH_MAX];
 
-	if (file > archive->files && strcmp(file[-1].path, file->path) == 0)
+	if (file > archive->files.at && strcmp(file[-1].path, file->path) == 0)
 		return "is there twice";
 	tree_split(file->path, folder);
 	if (*folder && (!(other = archive_find(archive, folder)) || other->kind != FILE_FOLDER))
@@ -25,8 +25,8 @@ static const char *file_misfit(const struct archive *archive, const struct file 
 
 static bool watches_check(const struct archive *archive, const char *name)
 {
-	for (size_t i = 1; i < archive->n_watches; i++) {
-		const struct watch *watch = &archive->watches[i];
+	for (size_t i = 1; i < archive->watches.count; i++) {
+		const struct watch *watch = &archive->watches.at[i];
 
 		if (watch->uid == watch[-1].uid && strcmp(watch->name, watch[-1].name) == 0) {
 			say("cannot import %s: the watch %s of uid %" PRIu32
@@ -40,8 +40,8 @@ static bool watches_check(const struct archive *archive, const char *name)
 
 static bool declarations_check(const struct archive *archive, const char *name)
 {
-	for (size_t i = 1; i < archive->n_declarations; i++) {
-		const struct declared_file *file = &archive->declarations[i];
+	for (size_t i = 1; i < archive->declarations.count; i++) {
+		const struct declared_file *file = &archive->declarations.at[i];
 
 		if (strcmp(file->terms.pattern, file[-1].terms.pattern) == 0) {
 			say("cannot import %s: %s is declared twice; see EXPORTS in lokt-formats(5)",
@@ -54,12 +54,12 @@ static bool declarations_check(const struct archive *archive, const char *name)
 
 static bool files_check(const struct archive *archive, const char *name)
 {
-	for (size_t i = 0; i < archive->n_files; i++) {
-		const char *why = file_misfit(archive, &archive->files[i]);
+	for (size_t i = 0; i < archive->files.count; i++) {
+		const char *why = file_misfit(archive, &archive->files.at[i]);
 
 		if (why) {
 			say("cannot import %s: files/%.256s %s; see EXPORTS in lokt-formats(5)",
-				name, archive->files[i].path, why);
+				name, archive->files.at[i].path, why);
 			return false;
 		}
 	}

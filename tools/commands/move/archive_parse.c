@@ -74,12 +74,6 @@ static bool input_is_bounded(const struct text *text, const char *name)
 	return depth <= DEPTH_MAX && values <= VALUES_MAX;
 }
 
-/* cJSON reports a lack of memory as a fault of its input. */
-static void *memory_get(size_t size)
-{
-	return array_grow(NULL, 0, size);
-}
-
 /* Returns NULL after a message. */
 static cJSON *input_parse(const struct text *text, const char *name)
 {
@@ -88,6 +82,7 @@ static cJSON *input_parse(const struct text *text, const char *name)
 
 	if (!input_is_bounded(text, name))
 		return NULL;
+	/* cJSON reports a lack of memory as a fault of its input. */
 	cJSON_InitHooks(&(cJSON_Hooks){memory_get, free});
 	json = cJSON_ParseWithOpts(text->data, &end, true);
 	if (json && end == text->data + text->len)

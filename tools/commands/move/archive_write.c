@@ -141,13 +141,13 @@ void watch_write(const struct watch *watch, struct text *text)
 /* Without a watch there is no such member, as in the earlier versions. */
 static void watches_write(const struct archive *archive, struct text *text)
 {
-	if (!archive->n_watches)
+	if (!archive->watches.count)
 		return;
 	text_put(text, ",\n\"watches\":[");
-	for (size_t i = 0; i < archive->n_watches; i++) {
+	for (size_t i = 0; i < archive->watches.count; i++) {
 		text_element(text);
 		text_put(text, "\n{");
-		watch_write(&archive->watches[i], text);
+		watch_write(&archive->watches.at[i], text);
 		text_put(text, "}");
 	}
 	text_put(text, "]");
@@ -164,21 +164,21 @@ static void declaration_write(
 		text_key_u64(text, "slots", file->terms.slots);
 	if (file->terms.overdue_ms)
 		text_key_u64(text, "overdue_ms", file->terms.overdue_ms);
-	for (size_t i = 0; i < archive->n_declared_watches; i++)
-		if (strcmp(archive->declared_watches[i].name, file->terms.pattern) == 0)
-			watch_trouble_write(&archive->declared_watches[i].trouble, text);
+	for (size_t i = 0; i < archive->declared_watches.count; i++)
+		if (strcmp(archive->declared_watches.at[i].name, file->terms.pattern) == 0)
+			watch_trouble_write(&archive->declared_watches.at[i].trouble, text);
 	contents_write(file->description, file->len, text);
 }
 
 static void declarations_write(const struct archive *archive, struct text *text)
 {
-	if (!archive->n_declarations)
+	if (!archive->declarations.count)
 		return;
 	text_put(text, ",\n\"declarations\":[");
-	for (size_t i = 0; i < archive->n_declarations; i++) {
+	for (size_t i = 0; i < archive->declarations.count; i++) {
 		text_element(text);
 		text_put(text, "\n{");
-		declaration_write(archive, &archive->declarations[i], text);
+		declaration_write(archive, &archive->declarations.at[i], text);
 		text_put(text, "}");
 	}
 	text_put(text, "]");
@@ -186,7 +186,8 @@ static void declarations_write(const struct archive *archive, struct text *text)
 
 static int version_of(const struct archive *archive)
 {
-	if (archive->n_watches || archive->n_declarations || archive_find_new_freeze(archive))
+	if (archive->watches.count || archive->declarations.count ||
+		archive_find_new_freeze(archive))
 		return 3;
 	return archive_find_take(archive) ? 2 : 1;
 }
@@ -198,12 +199,12 @@ void archive_write(const struct archive *archive, struct text *text)
 	text_key_u64(text, "next_token", (uint64_t)archive->next_token);
 	for (enum term_kind kind = 0; kind < TERM_KINDS; kind++) {
 		text_printf(text, ",\n\"%ss\":[", term_words[kind]);
-		for (size_t i = 0; i < archive->n_terms; i++) {
-			if (archive->terms[i].kind != kind)
+		for (size_t i = 0; i < archive->terms.count; i++) {
+			if (archive->terms.at[i].kind != kind)
 				continue;
 			text_element(text);
 			text_put(text, "\n{");
-			term_write(&archive->terms[i], text);
+			term_write(&archive->terms.at[i], text);
 			text_put(text, "}");
 		}
 		text_put(text, "]");
@@ -211,10 +212,10 @@ void archive_write(const struct archive *archive, struct text *text)
 	watches_write(archive, text);
 	declarations_write(archive, text);
 	text_put(text, ",\n\"files\":[");
-	for (size_t i = 0; i < archive->n_files; i++) {
+	for (size_t i = 0; i < archive->files.count; i++) {
 		text_element(text);
 		text_put(text, "\n{");
-		file_write(&archive->files[i], text);
+		file_write(&archive->files.at[i], text);
 		text_put(text, "}");
 	}
 	text_put(text, "]");

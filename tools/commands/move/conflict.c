@@ -28,8 +28,7 @@ struct seat {
 };
 
 struct seats {
-	struct seat *at;
-	size_t count;
+	ARRAY(struct seat);
 };
 
 /* Adds a seat for each of `count` numbers, or one without a number. */
@@ -40,8 +39,7 @@ static void seat_add(struct seats *seats, const char *name, const uint32_t *numb
 	for (size_t i = 0; i == 0 || i < count; i++) {
 		seat.slot = count ? (int64_t)numbers[i] : -1;
 		seat.further = i > 0;
-		seats->at = array_grow(seats->at, seats->count, sizeof(seat));
-		seats->at[seats->count++] = seat;
+		array_push(seats, seat);
 	}
 }
 
@@ -195,9 +193,9 @@ static void leases_check(const struct site *site, struct archive *archive, size_
 
 	json_each(lock, site->status, "locks")
 		lock_seat(&seats, lock);
-	for (size_t i = 0; i < archive->n_terms; i++)
-		if (archive->terms[i].kind == TERM_LEASE && !archive->terms[i].skipped)
-			lease_seat(&seats, &archive->terms[i]);
+	for (size_t i = 0; i < archive->terms.count; i++)
+		if (archive->terms.at[i].kind == TERM_LEASE && !archive->terms.at[i].skipped)
+			lease_seat(&seats, &archive->terms.at[i]);
 	if (seats.count) {
 		labels_check(&seats, found);
 		modes_check(&seats, found);
@@ -237,9 +235,7 @@ static void terms_mark(const struct site *site, struct archive *archive)
 {
 	const int64_t now_ms = json_time(site->status, "now");
 
-	for (size_t i = 0; i < archive->n_terms; i++) {
-		struct term *term = &archive->terms[i];
-
+	array_each(term, &archive->terms) {
 		if (term->until_ms <= now_ms)
 			term->skipped = true;
 		else if (term->kind == TERM_FREEZE)
@@ -254,11 +250,11 @@ static void watches_mark(const struct site *site, struct archive *archive)
 	struct archive has = {0};
 
 	site_watches(site, &has);
-	for (size_t i = 0; i < archive->n_watches; i++) {
-		const struct watch *there = archive_find_watch(&has, &archive->watches[i]);
-		const cJSON *declared = declared_named(site->jobs, archive->watches[i].name);
+	for (size_t i = 0; i < archive->watches.count; i++) {
+		const struct watch *there = archive_find_watch(&has, &archive->watches.at[i]);
+		const cJSON *declared = declared_named(site->jobs, archive->watches.at[i].name);
 
-		archive->watches[i].present_ms =
+		archive->watches.at[i].present_ms =
 			json_int(declared, "overdue_ms", there ? there->overdue_ms : 0);
 	}
 	archive_finish(&has);
@@ -330,12 +326,12 @@ static bool takes_check(const struct site *site, const struct archive *archive)
 /* Returns false after a message if the import has a watch or a declaration, and the mount keeps none. */
 static bool watches_check(const struct site *site, const struct archive *archive)
 {
-	if (archive->n_watches + archive->n_declarations == 0 ||
+	if (archive->watches.count + archive->declarations.count == 0 ||
 		cJSON_IsArray(site_member(site->jobs, "jobs")))
 		return true;
 	say("nothing was imported: "
 	    "the export has %s, and %s, or leave them out with jq 'del(.sha256, .watches, .declarations)'",
-		archive->n_watches ? "watches of jobs" : "declarations",
+		archive->watches.count ? "watches of jobs" : "declarations",
 		site->jobs
 			? "a host of the cluster is too old for them; upgrade loktfs on all hosts"
 			: "the running daemon is too old for them; upgrade loktfs");
@@ -369,14 +365,13 @@ int conflicts_find(const struct site *site, struct archive *archive)
 		return CODE_ERROR;
 	leases_check(site, archive, &found);
 	names = found;
-	for (size_t i = 0; i < archive->n_files; i++) {
-		const char *why = file_conflict(site->files, &archive->files[i]);
+	for (size_t i = 0; i < archive->files.count; i++) {
+		const char *why = file_conflict(site->files, &archive->files.at[i]);
 
 		if (why && ++found <= TOLD_MAX)
-			say("cannot import files/%.256s: %s", archive->files[i].path, why);
+			say("cannot import files/%.256s: %s", archive->files.at[i].path, why);
 	}
-	for (size_t i = 0; i < archive->n_declarations; i++) {
-		const struct declared_file *file = &archive->declarations[i];
+	array_each(file, &archive->declarations) {
 		const char *why = declaration_conflict(site, archive, file);
 
 		if (why && ++found <= TOLD_MAX)

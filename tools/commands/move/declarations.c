@@ -25,7 +25,7 @@ static bool lock_is_resized(
 	const cJSON *holder = json_object(lock, "holder"),
 		    *declared = json_object(lock, "declared");
 	const char *name = json_text(lock, "name");
-	const struct declared_file *first = archive->declarations;
+	const struct declared_file *first = archive->declarations.at;
 
 	if (!holder || !file->terms.slots || strchr(name, '/') ||
 		!pattern_matches(file->terms.pattern, name))
@@ -55,9 +55,7 @@ const char *declaration_conflict(
 /* In their order no declaration governs a name only for a moment. */
 bool declarations_put(const struct site *site, const struct archive *archive)
 {
-	for (size_t i = 0; i < archive->n_declarations; i++) {
-		const struct declared_file *file = &archive->declarations[i];
-
+	array_each(file, &archive->declarations) {
 		if (!declared_named(site->jobs, file->terms.pattern) &&
 			declared_put(&site->mount, site->declared, NULL, file) != CODE_OK)
 			return false;

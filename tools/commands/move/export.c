@@ -27,12 +27,12 @@ static int inode_compare(const void *x, const void *y)
 /* Turns all names of a file but the first into hard links, and sorts the archive. */
 static void links_find(struct archive *archive)
 {
-	const struct file *first = archive->files;
+	const struct file *first = archive->files.at;
 
-	if (archive->n_files)
-		qsort(archive->files, archive->n_files, sizeof(struct file), inode_compare);
-	for (size_t i = 1; i < archive->n_files; i++) {
-		struct file *file = &archive->files[i];
+	if (archive->files.count)
+		qsort(archive->files.at, archive->files.count, sizeof(struct file), inode_compare);
+	for (size_t i = 1; i < archive->files.count; i++) {
+		struct file *file = &archive->files.at[i];
 
 		if (file->stat.st_ino != first->stat.st_ino || file->kind == FILE_FOLDER) {
 			first = file;

@@ -110,9 +110,7 @@ static bool terms_send(const struct site *site, const struct archive *archive)
 {
 	const int64_t used = json_int(json_object(site->status, "log"), "next_token", 0);
 
-	for (size_t i = 0; i < archive->n_terms; i++) {
-		const struct term *term = &archive->terms[i];
-
+	array_each(term, &archive->terms) {
 		if (term->skipped || (term->present && term->kind == TERM_COOLDOWN))
 			continue;
 		if (!term_send(site, term))
@@ -155,11 +153,11 @@ static void watch_report(const struct watch *watch)
 /* Rules without acknowledgements also take a watch without its trouble. */
 static void trouble_report(const struct site *site, const struct archive *archive)
 {
-	size_t count = archive->n_declared_watches;
+	size_t count = archive->declared_watches.count;
 	char why[RECORDS_TEXT];
 
-	for (size_t i = 0; i < archive->n_watches; i++)
-		count += watch_trouble_is_set(&archive->watches[i].trouble);
+	for (size_t i = 0; i < archive->watches.count; i++)
+		count += watch_trouble_is_set(&archive->watches.at[i].trouble);
 	if (count > 0 && records_lack_acks(why, &site->mount))
 		say("the trouble of %zu failed or overdue job%s is left out: %s", count,
 			str_plural((int64_t)count), why);
@@ -169,9 +167,7 @@ static void import_report(const struct archive *archive)
 {
 	char counts[128];
 
-	for (size_t i = 0; i < archive->n_terms; i++) {
-		const struct term *term = &archive->terms[i];
-
+	array_each(term, &archive->terms) {
 		if (term->skipped)
 			say("the %s %s of %s is left out: %s", term_words[term->kind], term->names,
 				term->owner,
@@ -181,8 +177,8 @@ static void import_report(const struct archive *archive)
 			say("the whole mount is frozen; lift that with: %s unfreeze @all%s%s",
 				advice_lokt(), *term->label ? " --label " : "", term->label);
 	}
-	for (size_t i = 0; i < archive->n_watches; i++)
-		watch_report(&archive->watches[i]);
+	for (size_t i = 0; i < archive->watches.count; i++)
+		watch_report(&archive->watches.at[i]);
 	counts_spell(counts, archive);
 	printf("imported %s\n", counts);
 }
@@ -196,9 +192,10 @@ static int import_run(const struct site *site, struct archive *archive)
 	if (!tokens_send(site, token_after(site, archive)))
 		return CODE_ERROR;
 	if (!terms_send(site, archive) ||
-		!watches_send(site, archive->watches, archive->n_watches) ||
+		!watches_send(site, archive->watches.at, archive->watches.count) ||
 		!tree_put(site->files, archive) || !declarations_put(site, archive) ||
-		!watches_send(site, archive->declared_watches, archive->n_declared_watches)) {
+		!watches_send(
+			site, archive->declared_watches.at, archive->declared_watches.count)) {
 		say("the import is incomplete; remove the cause, and run it again");
 		return CODE_ERROR;
 	}

@@ -21,8 +21,7 @@ struct charge {
 };
 
 struct charge_list {
-	struct charge *at;
-	size_t count;
+	ARRAY(struct charge);
 };
 
 static void charge(
@@ -30,14 +29,12 @@ static void charge(
 {
 	base.limit = limit;
 	base.amount = amount;
-	charges->at = array_grow(charges->at, charges->count, sizeof(base));
-	charges->at[charges->count++] = base;
+	array_push(charges, base);
 }
 
 static void terms_charge(struct charge_list *charges, const struct archive *archive, bool imported)
 {
-	for (size_t i = 0; i < archive->n_terms; i++) {
-		const struct term *term = &archive->terms[i];
+	array_each(term, &archive->terms) {
 		const struct charge base = {.uid = term->uid, .imported = imported};
 
 		if (term->skipped || term->present)
@@ -52,8 +49,7 @@ static void terms_charge(struct charge_list *charges, const struct archive *arch
 static void watches_charge(
 	struct charge_list *charges, const struct archive *archive, bool imported)
 {
-	for (size_t i = 0; i < archive->n_watches; i++) {
-		const struct watch *watch = &archive->watches[i];
+	array_each(watch, &archive->watches) {
 		const struct charge base = {.uid = watch->uid,
 			.imported = imported,
 			.beyond_total = imported && watch->uid == 0};
@@ -77,8 +73,7 @@ static void files_charge(struct charge_list *charges, const struct archive *arch
 {
 	uint64_t lent_files = 0, lent_kib = 0;
 
-	for (size_t i = 0; i < archive->n_files; i++) {
-		const struct file *file = &archive->files[i];
+	array_each(file, &archive->files) {
 		const struct charge base = {
 			.uid = file->stat.st_uid, .inode = file->stat.st_ino, .imported = imported};
 		const uint64_t kib =
@@ -196,9 +191,7 @@ static bool sizes_check(const struct archive *archive, const cJSON *settings)
 {
 	const int64_t most = json_int(settings, "max_file_size", INT64_MAX);
 
-	for (size_t i = 0; i < archive->n_files; i++) {
-		const struct file *file = &archive->files[i];
-
+	array_each(file, &archive->files) {
 		if (file->present || file->kind != FILE_PLAIN || (int64_t)file->data.len <= most)
 			continue;
 		say("nothing was imported: files/%.256s has %zu bytes, and max_file_size is %" PRId64
@@ -215,7 +208,7 @@ bool limits_check(const struct site *site, const struct archive *archive)
 	struct charge_list charges = {0};
 	bool ok;
 
-	site_charge(&charges, site, archive->n_files > 0);
+	site_charge(&charges, site, archive->files.count > 0);
 	terms_charge(&charges, archive, true);
 	watches_charge(&charges, archive, true);
 	files_charge(&charges, archive, true);

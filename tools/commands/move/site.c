@@ -115,14 +115,12 @@ struct part {
 };
 
 struct parts {
-	struct part *at;
-	size_t count;
+	ARRAY(struct part);
 };
 
 static void part_add(struct parts *parts, enum term_kind kind, const cJSON *json, const cJSON *lock)
 {
-	parts->at = array_grow(parts->at, parts->count, sizeof(struct part));
-	parts->at[parts->count++] = (struct part){kind, json, json_text(lock, "name")};
+	array_push(parts, (struct part){kind, json, json_text(lock, "name")});
 }
 
 /* Returns 0 for two parts of one grant. Cooldowns from two mounts may have the same token. */
@@ -255,19 +253,19 @@ void counts_spell(char out[128], const struct archive *archive)
 {
 	size_t counts[TERM_KINDS] = {0}, watches = 0;
 
-	for (size_t i = 0; i < archive->n_terms; i++)
-		counts[archive->terms[i].kind] += !archive->terms[i].skipped;
-	for (size_t i = 0; i < archive->n_watches; i++)
-		watches += !watch_is_skipped(&archive->watches[i]);
+	for (size_t i = 0; i < archive->terms.count; i++)
+		counts[archive->terms.at[i].kind] += !archive->terms.at[i].skipped;
+	for (size_t i = 0; i < archive->watches.count; i++)
+		watches += !watch_is_skipped(&archive->watches.at[i]);
 	*out = '\0';
 	for (enum term_kind kind = 0; kind < TERM_KINDS; kind++)
 		text_append(out, 128, "%s%zu %s%s", kind ? ", " : "", counts[kind],
 			term_words[kind], counts[kind] == 1 ? "" : "s");
-	if (archive->n_watches)
+	if (archive->watches.count)
 		text_append(out, 128, ", %zu watch%s", watches, watches == 1 ? "" : "es");
-	if (archive->n_declarations)
-		text_append(out, 128, ", %zu declaration%s", archive->n_declarations,
-			archive->n_declarations == 1 ? "" : "s");
-	text_append(
-		out, 128, " and %zu file%s", archive->n_files, archive->n_files == 1 ? "" : "s");
+	if (archive->declarations.count)
+		text_append(out, 128, ", %zu declaration%s", archive->declarations.count,
+			archive->declarations.count == 1 ? "" : "s");
+	text_append(out, 128, " and %zu file%s", archive->files.count,
+		archive->files.count == 1 ? "" : "s");
 }

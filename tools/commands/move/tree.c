@@ -12,7 +12,7 @@
 char *tree_join(const char *folder, const char *name)
 {
 	const size_t len = strlen(folder);
-	char *path = array_grow(NULL, 0, len + strlen(name) + 2);
+	char *path = memory_get(len + strlen(name) + 2);
 
 	strcpy(stpcpy(stpcpy(path, folder), len ? "/" : ""), name);
 	return path;
@@ -160,11 +160,11 @@ static bool folder_list(int root, struct archive *archive, const char *path, boo
 
 bool tree_list(int root, struct archive *archive, bool whole)
 {
-	size_t next = archive->n_files;
+	size_t next = archive->files.count;
 	bool ok = folder_list(root, archive, "", whole);
 
-	for (; ok && next < archive->n_files; next++)
-		if (archive->files[next].kind == FILE_FOLDER)
-			ok = folder_list(root, archive, archive->files[next].path, whole);
+	for (; ok && next < archive->files.count; next++)
+		if (archive->files.at[next].kind == FILE_FOLDER)
+			ok = folder_list(root, archive, archive->files.at[next].path, whole);
 	return ok;
 }

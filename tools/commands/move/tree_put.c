@@ -160,15 +160,15 @@ static bool put_check(int err, const char *path)
 
 bool tree_put(int root, const struct archive *archive)
 {
-	const struct file *files = archive->files;
+	const struct file *files = archive->files.at;
 	bool ok = true;
 
 	drafts_remove(root);
 	for (int links = 0; links < 2; links++)
-		for (size_t i = 0; ok && i < archive->n_files; i++)
+		for (size_t i = 0; ok && i < archive->files.count; i++)
 			if (!files[i].present && (files[i].kind == FILE_HARDLINK) == links)
 				ok = put_check(file_put(root, &files[i]), files[i].path);
-	for (size_t i = archive->n_files; ok && i-- > 0;)
+	for (size_t i = archive->files.count; ok && i-- > 0;)
 		if (files[i].kind == FILE_FOLDER)
 			ok = put_check(folder_finish(root, &files[i]), files[i].path);
 	return ok && put_check(fsync(root) < 0 ? errno : 0, "");
