@@ -39,6 +39,9 @@ bool mount_line_parse(const char *line, struct mount_line *mount);
 /* Returns true for a Lokt mount with this fsname=. */
 bool mount_line_is(const struct mount_line *mount, const char *source);
 
+/* The inode number of the first pid namespace, which is the kernel's PROC_PID_INIT_INO. */
+#define FIRST_NAMESPACE 0xEFFFFFFC
+
 /* The kernel's PF_EXITING and PF_KTHREAD, in stat_line::flags. */
 #define STAT_EXITING 0x4
 #define STAT_KTHREAD 0x200000

@@ -18,8 +18,6 @@
 #include "message.h"
 #include "proc.h"
 
-#define FIRST_NAMESPACE 0xEFFFFFFC /* PROC_PID_INIT_INO: the number of the first pid namespace */
-
 static enum fusermount_power fusermount_examine(const char *path)
 {
 	struct stat st;
@@ -55,36 +53,62 @@ bool mountpoint_unmount(const char *path)
 	return false;
 }
 
-/* Reads the next mount. False at the end. */
-static bool mount_read(FILE *file, struct mount_line *mount)
-{
-	char *text = NULL;
-	size_t room = 0;
-	bool found = false;
+struct mountinfo_walk {
+	FILE *table; /* NULL if it cannot be opened */
+	char *line;  /* the text of `at` */
+	size_t room;
+	struct mount_line at;
+};
 
-	while (!found && getline(&text, &room, file) > 0)
-		found = mount_line_parse(text, mount);
-	free(text);
-	return found;
+static FILE *mountinfo_own(void)
+{
+	return fopen("/proc/self/mountinfo", "re");
 }
+
+static FILE *mountinfo_of(int32_t pid)
+{
+	const int fd = proc_open(pid, "mountinfo");
+
+	return fd >= 0 ? fdopen(fd, "r") : NULL;
+}
+
+/* Reads the next mount. Returns false at the end. */
+static bool mountinfo_next(struct mountinfo_walk *walk)
+{
+	while (walk->table && getline(&walk->line, &walk->room, walk->table) > 0)
+		if (mount_line_parse(walk->line, &walk->at))
+			return true;
+	return false;
+}
+
+static void mountinfo_end(struct mountinfo_walk *walk)
+{
+	free(walk->line);
+	if (walk->table)
+		fclose(walk->table);
+}
+
+/* Runs its body with `walk.at` set to each mount in `file`, which may be NULL, and closes the file. The body may return. */
+#define mountinfo_each(walk, file)                                                                 \
+	for (struct mountinfo_walk walk                                                            \
+		__attribute__((cleanup(mountinfo_end))) = {.table = (file)};                       \
+		mountinfo_next(&walk);)
 
 /* The device is asked, and not the path looked for in mountinfo: there may be several ways to write that. */
 bool mountpoint_find(const char *path, struct mount_line *mounted)
 {
 	char device[sizeof(mounted->device)];
 	struct statx st;
-	bool found = false;
-	FILE *file;
 
-	if (statx(AT_FDCWD, path, AT_STATX_DONT_SYNC | AT_NO_AUTOMOUNT, 0, &st) != 0 ||
-		!(file = fopen("/proc/self/mountinfo", "re")))
+	if (statx(AT_FDCWD, path, AT_STATX_DONT_SYNC | AT_NO_AUTOMOUNT, 0, &st) != 0)
 		return false;
 	snprintf(device, sizeof(device), "%u:%u", st.stx_dev_major, st.stx_dev_minor);
-	while (!found && mount_read(file, mounted))
-		found = strcmp(mounted->device, device) == 0 &&
-			strcmp(mounted->type, MOUNT_TYPE) == 0;
-	fclose(file);
-	return found;
+	mountinfo_each(walk, mountinfo_own())
+		if (strcmp(walk.at.device, device) == 0 && strcmp(walk.at.type, MOUNT_TYPE) == 0) {
+			*mounted = walk.at;
+			return true;
+		}
+	return false;
 }
 
 /* Returns true if this user's commands may use the mount without being told to. */
@@ -99,21 +123,19 @@ static bool is_candidate(const struct mount_line *mount)
 /* A private mount comes from `lokt mount`, which has a warning of its own. */
 void mountpoint_warn_of_second(const char *path)
 {
-	struct mount_line own, other;
-	bool found = false;
-	FILE *file;
+	struct mount_line own;
 
 	if (!isatty(STDERR_FILENO) || !mountpoint_find(path, &own) || !is_candidate(&own) ||
-		mount_line_is(&own, MOUNT_PRIVATE) || !(file = fopen("/proc/self/mountinfo", "re")))
+		mount_line_is(&own, MOUNT_PRIVATE))
 		return;
-	while (!found && mount_read(file, &other))
-		found = is_candidate(&other) && strcmp(other.device, own.device) != 0;
-	fclose(file);
-	if (found)
-		message(LOG_WARNING,
-			"%s is a Lokt mount too, so lokt commands and cron jobs cannot choose; "
-			"set LOKT_MOUNT for them, or unmount one",
-			other.point);
+	mountinfo_each(walk, mountinfo_own())
+		if (is_candidate(&walk.at) && strcmp(walk.at.device, own.device) != 0) {
+			message(LOG_WARNING,
+				"%s is a Lokt mount too, so lokt commands and cron jobs cannot choose; "
+				"set LOKT_MOUNT for them, or unmount one",
+				walk.at.point);
+			return;
+		}
 }
 
 /* How the directory answers: 0 or an errno. */
@@ -204,30 +226,20 @@ bool mountpoint_identity(const char *path, char text[MOUNT_TEXT])
 
 void mountpoint_root(int32_t pid, long long number, char root[PATH_MAX])
 {
-	int fd = proc_open(pid, "mountinfo");
-	FILE *file = fd >= 0 ? fdopen(fd, "r") : NULL;
-	struct mount_line mount;
-
 	*root = '\0';
-	while (file && !*root && mount_read(file, &mount))
-		if (mount.number == number)
-			strcpy(root, mount.root);
-	if (file)
-		fclose(file);
+	mountinfo_each(walk, mountinfo_of(pid))
+		if (walk.at.number == number) {
+			strcpy(root, walk.at.root);
+			return;
+		}
 }
 
 bool mountpoint_seen(int32_t pid, const char *device, char at[PATH_MAX])
 {
-	int fd = proc_open(pid, "mountinfo");
-	FILE *file = fd >= 0 ? fdopen(fd, "r") : NULL;
-	struct mount_line mount;
-	bool found = false;
-
-	while (file && !found && mount_read(file, &mount))
-		found = strcmp(mount.device, device) == 0;
-	if (found)
-		strcpy(at, mount.point);
-	if (file)
-		fclose(file);
-	return found;
+	mountinfo_each(walk, mountinfo_of(pid))
+		if (strcmp(walk.at.device, device) == 0) {
+			strcpy(at, walk.at.point);
+			return true;
+		}
+	return false;
 }
