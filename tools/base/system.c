@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
-#include <netinet/in.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -57,7 +56,7 @@ void program_run(const char *const argv[])
 	_exit(127);
 }
 
-static void descriptor_replace(int target, const char *path, int flags)
+void descriptor_replace(int target, const char *path, int flags)
 {
 	int fd = open(path, flags, 0600);
 
@@ -142,13 +141,6 @@ int folder_make(const char *path, mode_t mode)
 	return mkdir(path, mode) == 0 || errno == EEXIST ? 0 : errno;
 }
 
-void output_redirect(const char *log)
-{
-	descriptor_replace(STDIN_FILENO, "/dev/null", O_RDONLY);
-	descriptor_replace(STDOUT_FILENO, log, O_WRONLY | O_CREAT | O_APPEND);
-	dup2(STDOUT_FILENO, STDERR_FILENO);
-}
-
 pid_t child_fork(int death_signal)
 {
 	pid_t parent = getpid(), child = fork();
@@ -158,22 +150,6 @@ pid_t child_fork(int death_signal)
 	prctl(PR_SET_PDEATHSIG, death_signal);
 	if (getppid() != parent) /* the parent ended before prctl() */
 		_exit(1);
-	return 0;
-}
-
-pid_t group_fork(const char *log, int death_signal)
-{
-	pid_t child = child_fork(death_signal);
-	sigset_t none;
-
-	if (child >= 0)
-		setpgid(child, child);
-	if (child != 0)
-		return child;
-	closefrom(STDERR_FILENO + 1);
-	output_redirect(log);
-	sigemptyset(&none);
-	sigprocmask(SIG_SETMASK, &none, NULL);
 	return 0;
 }
 
@@ -201,36 +177,6 @@ bool group_await(pid_t group, int64_t end_ms)
 		if (group <= 0 || monotonic_ms() >= end_ms)
 			return false;
 	return true;
-}
-
-/* Binds or connects a socket, and closes it again. Returns 0 or an errno. */
-static int port_try(int port, bool as_server)
-{
-	struct sockaddr_in in = {.sin_family = AF_INET,
-		.sin_port = htons(port),
-		.sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-	const struct sockaddr *address = (const struct sockaddr *)&in;
-	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), on = 1, err = 0;
-	struct timeval patience = {.tv_usec = 100000};
-
-	if (fd < 0)
-		return errno;
-	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-	setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience));
-	if ((as_server ? bind(fd, address, sizeof(in)) : connect(fd, address, sizeof(in))) < 0)
-		err = errno;
-	close(fd);
-	return err;
-}
-
-int port_check(int port)
-{
-	return port_try(port, true);
-}
-
-bool port_listens(int port)
-{
-	return port_try(port, false) == 0;
 }
 
 bool point_mounted(const char *path)
@@ -272,12 +218,6 @@ void mount_detach(const char *path)
 		waitpid(child, &status, 0);
 	if (status != 0 && geteuid() != 0 && access(MTAB, F_OK) != 0)
 		say("%s stays mounted: " MTAB_MISSING "; " ADVICE_MTAB, path);
-}
-
-void point_detach(const char *path)
-{
-	if (point_mounted(path))
-		mount_detach(path);
 }
 
 const char *file_last_line(const char *path, char *out, size_t room)

@@ -1,4 +1,4 @@
-/* Wraps the system calls for sleeping, running child processes, checking ports, detaching mounts and handling files. */
+/* Wraps the system calls for sleeping, running child processes, detaching mounts and handling files. */
 #ifndef TOOLS_SYSTEM_H
 #define TOOLS_SYSTEM_H
 
@@ -37,16 +37,11 @@ void program_call_within(const char *const argv[], char *out, size_t room, int64
 /* Creates a folder and its missing parents, as `mkdir -p` does. Returns 0 or an errno. */
 int folder_make(const char *path, mode_t mode);
 
-/* Redirects this process's standard output and error to the end of the file `log`, and its standard input to
- * /dev/null. */
-void output_redirect(const char *log);
+/* Opens `path` with `flags` as the descriptor `target`. A new file gets mode 0600. On failure `target` stays as it is. */
+void descriptor_replace(int target, const char *path, int flags);
 
 /* Like fork(2), but the child gets `death_signal` when the parent ends. */
 pid_t child_fork(int death_signal);
-
-/* Forks a child that leads a new process group, and gets `death_signal` when the parent ends. The child inherits no
- * descriptors, and its output goes to the file `log`. Returns as fork(2) does. */
-pid_t group_fork(const char *log, int death_signal);
 
 /* Sends the signal `number` to the process group `group`. Does nothing if `group` is 0. */
 void group_signal(pid_t group, int number);
@@ -59,22 +54,14 @@ bool group_ended(pid_t group, int *status);
  * false if `group` is 0, or if monotonic_ms() reaches `end_ms` first. */
 bool group_await(pid_t group, int64_t end_ms);
 
-/* Returns 0 if a server could listen on this port of the loopback address, or else an errno. */
-int port_check(int port);
-
-/* Returns true if a server accepts connections on this port of the loopback address. */
-bool port_listens(int port);
-
 /* Returns true if `path` is a mount point. It does not block, even if the mount's daemon hangs. */
 bool point_mounted(const char *path);
 
 /* Returns the fusermount3 to run, and to name in advice. */
 struct fusermount fusermount_find(void);
 
-/* Both unmount `path` lazily, as `umount -l` does. point_detach() first checks that `path` is a mount point, which needs
- * Linux 5.8. */
+/* Unmounts `path` lazily, as `umount -l` does. */
 void mount_detach(const char *path);
-void point_detach(const char *path);
 
 /* Reads the last `room` - 1 bytes of a file into `out`, and returns the last complete line in
  * them. Returns "" if there is none. */

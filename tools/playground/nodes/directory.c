@@ -15,6 +15,7 @@
 #include "core/base/word.h"
 #include "painter.h"
 #include "parts.h"
+#include "plumbing.h"
 #include "playground/security/secrets.h"
 #include "relay.h"
 #include "storage_api.h"

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "parts.h"
+#include "plumbing.h"
 #include "base/system.h"
 
 #define PATIENCE_MS 3000 /* for killed processes to disappear */

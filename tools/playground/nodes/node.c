@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "parts.h"
+#include "plumbing.h"
 #include "report.h"
 #include "base/system.h"
 

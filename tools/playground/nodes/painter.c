@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "parts.h"
+#include "plumbing.h"
 #include "base/system.h"
 
 #define GRACE_MS 1000 /* from SIGTERM to SIGKILL */

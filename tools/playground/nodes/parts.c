@@ -12,6 +12,7 @@
 #include <curl/curl.h>
 
 #include "playground/web/web.h"
+#include "plumbing.h"
 #include "relay.h"
 #include "base/system.h"
 

@@ -14,6 +14,7 @@
 #include "base/output.h"
 #include "painter.h"
 #include "parts.h"
+#include "plumbing.h"
 #include "playground/security/secrets.h"
 #include "playground/security/settings.h"
 #include "base/system.h"
