@@ -57,7 +57,7 @@ static bool member_add(struct client *client, struct failure *failure)
 	const char *text = options->etcd[client->count];
 	const int shown = public_length(text);
 	const bool certificates = options->ca || options->cert;
-	struct member *member = &client->members[client->count];
+	struct etcd_member *member = &client->members[client->count];
 	struct transport *transport = &member->grpc.transport;
 
 	member->client = client;
@@ -131,7 +131,7 @@ void client_destroy(struct client *client)
 	if (!client)
 		return;
 	for (unsigned i = 0; i < client->count; i++) {
-		struct member *member = &client->members[i];
+		struct etcd_member *member = &client->members[i];
 
 		grpc_close(&member->grpc);
 		renewal_stop(member);
@@ -149,9 +149,9 @@ void client_destroy(struct client *client)
 /* Without memory the call is lost, as etcd.h allows. */
 void client_call(struct client *client, const struct etcd_call *request)
 {
-	struct member *member = &client->members[request->member];
+	struct etcd_member *member = &client->members[request->member];
 	bool work = false;
-	struct call *call;
+	struct pending_call *call;
 
 	/* A run keeps its time. Otherwise a slow receiver would make members look silent whose answers are unread. */
 	if (!client->running)

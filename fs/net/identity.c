@@ -15,7 +15,7 @@ static bool addresses_vote(const struct client *client)
 	return client->count == 1;
 }
 
-static const struct targets *targets_of(const struct member *member)
+static const struct targets *targets_of(const struct etcd_member *member)
 {
 	return &member->grpc.transport.address.targets;
 }
@@ -25,7 +25,7 @@ static unsigned voters_count(const struct client *client)
 	return addresses_vote(client) ? targets_of(&client->members[0])->count : client->count;
 }
 
-static struct vote *vote_of(const struct member *member)
+static struct vote *vote_of(const struct etcd_member *member)
 {
 	struct client *client = member->client;
 
@@ -117,7 +117,7 @@ uint64_t client_elected(const struct client *client)
 	return client->identity.elected ? client->identity.chosen : 0;
 }
 
-void identity_note(struct member *member, struct pb message)
+void identity_note(struct etcd_member *member, struct pb message)
 {
 	const uint64_t id = schema_cluster(message);
 
@@ -129,14 +129,14 @@ void identity_note(struct member *member, struct pb message)
 	identity_decide(member->client);
 }
 
-void identity_miss(struct member *member)
+void identity_miss(struct etcd_member *member)
 {
 	member->peer.asked = true;
 	vote_of(member)->tried = true;
 	identity_decide(member->client);
 }
 
-void identity_restart(struct member *member, bool moved)
+void identity_restart(struct etcd_member *member, bool moved)
 {
 	struct client *client = member->client;
 
@@ -160,7 +160,7 @@ void identity_run(struct client *client)
 	identity_decide(client);
 }
 
-bool identity_admits(const struct member *member)
+bool identity_admits(const struct etcd_member *member)
 {
 	const struct identity *identity = &member->client->identity;
 
@@ -169,12 +169,12 @@ bool identity_admits(const struct member *member)
 	return member->peer.asked && identity->decided;
 }
 
-bool identity_rejects(const struct member *member)
+bool identity_rejects(const struct etcd_member *member)
 {
 	return member->peer.cluster && member->client->identity.decided && !identity_admits(member);
 }
 
-bool identity_needs_next_address(const struct member *member)
+bool identity_needs_next_address(const struct etcd_member *member)
 {
 	return addresses_vote(member->client) && !member->client->identity.decided &&
 		member->peer.asked && !identity_admits(member);
@@ -189,7 +189,7 @@ static bool chosen_may_answer(const struct client *client)
 	return addresses_vote(client);
 }
 
-struct failure identity_failure(const struct member *member)
+struct failure identity_failure(const struct etcd_member *member)
 {
 	const struct client *client = member->client;
 	const uint64_t chosen = client->identity.chosen;
@@ -220,7 +220,7 @@ struct failure identity_failure(const struct member *member)
 	return failure;
 }
 
-void identity_write(const struct member *member, struct text *text)
+void identity_write(const struct etcd_member *member, struct text *text)
 {
 	const struct client *client = member->client;
 	const struct targets *targets = targets_of(member);

@@ -84,7 +84,7 @@ bool login_check(const struct client_options *options, struct failure *failure)
 			"cannot use password_file=: no user is given; add user=");
 }
 
-void login_reset(struct member *member)
+void login_reset(struct etcd_member *member)
 {
 	free(member->login.token);
 	member->login.token = NULL;
@@ -94,7 +94,7 @@ void login_reset(struct member *member)
 }
 
 /* Plans the next attempt after one that has failed or was abandoned. */
-static void login_postpone(struct member *member, bool refused)
+static void login_postpone(struct etcd_member *member, bool refused)
 {
 	const uint64_t now_ns = member->client->now_ns;
 	uint64_t wait_ns = RETRY_NS;
@@ -107,7 +107,7 @@ static void login_postpone(struct member *member, bool refused)
 	member->login.due_ns = now_ns + (refused && wait_ns < REFUSED_NS ? REFUSED_NS : wait_ns);
 }
 
-void login_disconnect(struct member *member)
+void login_disconnect(struct etcd_member *member)
 {
 	if (member->login.state == LOGIN_RUNNING)
 		login_postpone(member, false);
@@ -118,7 +118,7 @@ void login_disconnect(struct member *member)
 }
 
 /* A restore begins a new log. etcd holds each call until its log has reached the token's index, and only then rejects it. */
-void login_verify(struct member *member, const struct call *call, uint64_t raft_index)
+void login_verify(struct etcd_member *member, const struct pending_call *call, uint64_t raft_index)
 {
 	if (member->login.token && call->login == member->login.count &&
 		schema_token_index(member->login.token) > raft_index) {
@@ -127,11 +127,11 @@ void login_verify(struct member *member, const struct call *call, uint64_t raft_
 	}
 }
 
-static void login_begin(struct member *member)
+static void login_begin(struct etcd_member *member)
 {
 	struct client *client = member->client;
 	struct account account;
-	struct call *call;
+	struct pending_call *call;
 
 	member->login.due_ns = client->now_ns + REFUSED_NS;
 	if (!account_read(&client->options, &account, &member->login.failure) ||
@@ -149,16 +149,17 @@ static void login_begin(struct member *member)
 }
 
 /* A spare member gets only calls for its status, and most versions of etcd do not look at their token. */
-static void token_use(struct member *member)
+static void token_use(struct etcd_member *member)
 {
-	struct call *call = call_add(member, &(struct etcd_call){.kind = ETCD_GET, .key = "lokt/"});
+	struct pending_call *call =
+		call_add(member, &(struct etcd_call){.kind = ETCD_GET, .key = "lokt/"});
 
 	if (call)
 		call->purpose = FOR_TOKEN;
 	member->login.due_ns = member->client->now_ns + client_jitter(USE_NS);
 }
 
-void login_run(struct member *member)
+void login_run(struct etcd_member *member)
 {
 	if (member->login.token && client_is_due(member->client, member->login.due_ns))
 		token_use(member);
@@ -167,7 +168,7 @@ void login_run(struct member *member)
 		login_begin(member);
 }
 
-static void login_succeed(struct member *member)
+static void login_succeed(struct etcd_member *member)
 {
 	member->login.state = LOGIN_DONE;
 	member->login.failure.result = ETCD_OK;
@@ -179,7 +180,7 @@ static void login_succeed(struct member *member)
 	client_wake(member->client, member->client->now_ns);
 }
 
-void login_receive(struct member *member, struct pb message)
+void login_receive(struct etcd_member *member, struct pb message)
 {
 	const struct pb token = schema_token(message);
 
@@ -192,7 +193,7 @@ void login_receive(struct member *member, struct pb message)
 
 /* etcd may have the password with those bytes or without them, so a refusal changes to the other spelling. Returns true if that is
  * the trimmed one, which is then tried at once. */
-static bool spelling_change(struct member *member)
+static bool spelling_change(struct etcd_member *member)
 {
 	struct account account;
 	struct failure failure;
@@ -204,7 +205,8 @@ static bool spelling_change(struct member *member)
 }
 
 /* Hosts may get their password before etcd begins to require it. */
-void login_fail(struct member *member, const struct call *call, const struct failure *failure)
+void login_fail(
+	struct etcd_member *member, const struct pending_call *call, const struct failure *failure)
 {
 	if (strstr(call->rpc.error, "authentication is not enabled")) {
 		login_succeed(member);
@@ -224,7 +226,7 @@ void login_fail(struct member *member, const struct call *call, const struct fai
 }
 
 /* etcd 3.4 denies permission to a watch with an expired token. Without a token etcd takes the certificate's name as the user. */
-static bool token_is_stale(const struct member *member, const struct call *call)
+static bool token_is_stale(const struct etcd_member *member, const struct pending_call *call)
 {
 	const char *error = call->rpc.error;
 
@@ -237,7 +239,7 @@ static bool token_is_stale(const struct member *member, const struct call *call)
 		strstr(error, "revision in header is old");
 }
 
-bool login_renew(struct member *member, const struct call *call)
+bool login_renew(struct etcd_member *member, const struct pending_call *call)
 {
 	if (!member->client->options.user || !token_is_stale(member, call))
 		return false;

@@ -21,7 +21,7 @@
 #define STALL_NS (1500 * MS)   /* for any answer to a call; grows by so much with each stall */
 #define STALL_STEPS 5
 
-struct failure member_blame(const struct member *member, const struct failure *failure)
+struct failure member_blame(const struct etcd_member *member, const struct failure *failure)
 {
 	struct failure whole;
 
@@ -31,7 +31,7 @@ struct failure member_blame(const struct member *member, const struct failure *f
 }
 
 /* A busy member gets more time, since a new connection costs it a handshake and a login. Its kernel accepts at once. */
-static uint64_t patience(const struct member *member)
+static uint64_t patience(const struct etcd_member *member)
 {
 	const struct transport *transport = &member->grpc.transport;
 
@@ -42,18 +42,18 @@ static uint64_t patience(const struct member *member)
 }
 
 /* Reads the clock again, since the time that the receiver took is not the member's fault. */
-static uint64_t answer_deadline(const struct member *member)
+static uint64_t answer_deadline(const struct etcd_member *member)
 {
 	return clock_mono() + patience(member);
 }
 
-void member_hear(struct member *member)
+void member_hear(struct etcd_member *member)
 {
 	member->heard_ns = member->client->now_ns;
 	member->expected_ns = member->grpc.ready ? NEVER : answer_deadline(member);
 }
 
-void member_await(struct member *member, uint64_t since_ns)
+void member_await(struct etcd_member *member, uint64_t since_ns)
 {
 	if (!member->stalled_ns)
 		member->stalled_ns = since_ns;
@@ -61,7 +61,7 @@ void member_await(struct member *member, uint64_t since_ns)
 }
 
 /* While one member serves, the others keep their connections. An etcd that commits slowly keeps its longer limit. */
-void member_serve(struct member *member, const struct call *call)
+void member_serve(struct etcd_member *member, const struct pending_call *call)
 {
 	struct client *client = member->client;
 
@@ -74,12 +74,12 @@ void member_serve(struct member *member, const struct call *call)
 		member->stalls -= member->stalls > 0;
 }
 
-bool member_is_reachable(const struct member *member)
+bool member_is_reachable(const struct etcd_member *member)
 {
 	return member->grpc.ready || (member->moves && !member->down.result && !member->unreached);
 }
 
-static void connection_open(struct member *member)
+static void connection_open(struct etcd_member *member)
 {
 	struct transport *transport = &member->grpc.transport;
 	const struct targets *targets = &transport->address.targets;
@@ -99,13 +99,13 @@ static void connection_open(struct member *member)
 			gai_strerror(targets->error));
 }
 
-static void target_advance(struct member *member)
+static void target_advance(struct etcd_member *member)
 {
 	if (++member->target >= member->grpc.transport.address.targets.count)
 		member->target = 0;
 }
 
-static void connection_reset(struct member *member, uint64_t delay_ns)
+static void connection_reset(struct etcd_member *member, uint64_t delay_ns)
 {
 	member->connect_ns = member->client->now_ns + delay_ns;
 	grpc_close(&member->grpc);
@@ -120,7 +120,7 @@ static void connection_reset(struct member *member, uint64_t delay_ns)
 
 /* A name may have IP addresses where nothing listens. Their errors count only if all addresses fail that way. The same
  * holds for a failed handshake after a move. */
-static void connection_close(struct member *member)
+static void connection_close(struct etcd_member *member)
 {
 	const struct transport *transport = &member->grpc.transport;
 	const bool reached = member->moves ? member->grpc.ready : transport->connected;
@@ -143,7 +143,7 @@ static void connection_close(struct member *member)
 }
 
 /* A single IP address may be a load balancer. If other members are given, they are tried first, until the calls stall. */
-static bool peer_is_useless(const struct member *member)
+static bool peer_is_useless(const struct etcd_member *member)
 {
 	const struct peer *peer = &member->peer;
 
@@ -154,7 +154,7 @@ static bool peer_is_useless(const struct member *member)
 }
 
 /* Returns true if the member should connect again now, to the next IP address if its name has several. */
-static bool move_is_due(struct member *member)
+static bool move_is_due(struct etcd_member *member)
 {
 	const unsigned addresses = member->grpc.transport.address.targets.count;
 	const unsigned rounds = member->moves / (4 * addresses);
@@ -168,13 +168,13 @@ static bool move_is_due(struct member *member)
 }
 
 /* A login has its own deadline, since etcd would have to hash the password again. */
-static bool calls_have_stalled(struct member *member)
+static bool calls_have_stalled(struct etcd_member *member)
 {
 	return member->stalled_ns && member->login.state != LOGIN_RUNNING &&
 		client_is_due(member->client, member->stalled_ns + STALL_NS * (1 + member->stalls));
 }
 
-static void connection_move(struct member *member, const struct failure *why)
+static void connection_move(struct etcd_member *member, const struct failure *why)
 {
 	member->moves++;
 	member->moved_ns = member->client->now_ns;
@@ -186,7 +186,7 @@ static void connection_move(struct member *member, const struct failure *why)
 }
 
 /* Gives up a working connection if another one may reach a better member. */
-static void connection_review(struct member *member)
+static void connection_review(struct etcd_member *member)
 {
 	static const struct failure left = {ETCD_UNAVAILABLE,
 		"the member at one of its addresses cannot serve; check etcd's members and quorum"};
@@ -200,7 +200,7 @@ static void connection_review(struct member *member)
 	}
 }
 
-static void connection_check(struct member *member)
+static void connection_check(struct etcd_member *member)
 {
 	struct client *client = member->client;
 	const struct transport *transport = &member->grpc.transport;
@@ -218,7 +218,7 @@ static void connection_check(struct member *member)
 		"it does not respond; check that etcd is running and reachable, and has a quorum");
 }
 
-void member_run(struct member *member, bool event)
+void member_run(struct etcd_member *member, bool event)
 {
 	struct client *client = member->client;
 	struct grpc *grpc = &member->grpc;

@@ -9,11 +9,11 @@
 #define MS UINT64_C(1000000)
 #define NEVER UINT64_MAX
 
-/* The epoll tag of an etcd server's socket is member::index. The second socket, which checks for renewed certificates,
+/* The epoll tag of an etcd server's socket is etcd_member::index. The second socket, which checks for renewed certificates,
  * has that index plus RENEWAL_TAG. */
 #define RENEWAL_TAG CLIENT_MEMBERS
 
-struct call {
+struct pending_call {
 	struct list link;
 	struct rpc rpc;
 	/* Why the call is made: for client_call(), for the server's status, to log in, or to keep the login token from
@@ -25,7 +25,7 @@ struct call {
 	/* When the call was started, or added if it still waits; and when it times out. */
 	uint64_t started_ns, deadline_ns;
 	int64_t oldest; /* etcd's oldest revision, if a compaction has ended this watch */
-	unsigned login; /* the value of member::login.count when the call started */
+	unsigned login; /* the value of etcd_member::login.count when the call started */
 	/* The bytes received of an incomplete response, at the last check for progress. */
 	size_t received;
 	/* For a large request: transport_delivered() when its progress was last reported. */
@@ -43,7 +43,7 @@ struct peer {
 	bool secretive; /* true if the server denies this etcd user its status */
 };
 
-struct member {
+struct etcd_member {
 	struct client *client;
 	unsigned index;
 	struct grpc grpc;
@@ -130,7 +130,7 @@ struct client {
 	struct identity identity;
 	bool compaction_denied; /* true if etcd denied this host's last request to compact */
 	unsigned count;
-	struct member members[CLIENT_MEMBERS];
+	struct etcd_member members[CLIENT_MEMBERS];
 };
 
 /* client.c: Makes sure that client_run() is due at `time_ns` or earlier. */
@@ -144,122 +144,124 @@ uint64_t client_jitter(uint64_t span_ns);
 
 /* member.c: Serves the connection to one etcd server: reads, passes replies on, reconnects and writes. `event` is true
  * if epoll has reported the socket. */
-void member_run(struct member *member, bool event);
+void member_run(struct etcd_member *member, bool event);
 
 /* Records that the etcd server has shown a sign of life, which postpones the connection's timeout. */
-void member_hear(struct member *member);
+void member_hear(struct etcd_member *member);
 
 /* Records that this etcd server has owed an answer since `since_ns`. If none comes in time, the client reconnects. */
-void member_await(struct member *member, uint64_t since_ns);
+void member_await(struct etcd_member *member, uint64_t since_ns);
 
 /* Records that etcd has answered `call` or made progress on it, so that no connection counts as stalled. */
-void member_serve(struct member *member, const struct call *call);
+void member_serve(struct etcd_member *member, const struct pending_call *call);
 
 /* Returns true if the member is connected, or if this host is replacing a connection that worked. */
-bool member_is_reachable(const struct member *member);
+bool member_is_reachable(const struct etcd_member *member);
 
 /* Returns a copy of `failure` whose message begins with "cannot use etcd at ADDRESS: ". */
-struct failure member_blame(const struct member *member, const struct failure *failure);
+struct failure member_blame(const struct etcd_member *member, const struct failure *failure);
 
-/* calls.c: Queues a call to this etcd server, without starting it. If `request` is NULL, the caller fills in call::rpc.
+/* calls.c: Queues a call to this etcd server, without starting it. If `request` is NULL, the caller fills in pending_call::rpc.
  * Returns NULL if there is no memory. */
-struct call *call_add(struct member *member, const struct etcd_call *request);
+struct pending_call *call_add(struct etcd_member *member, const struct etcd_call *request);
 
 /* Starts a queued call. Returns false if the call must still wait, for example for a connection or a login. */
-bool call_start(struct member *member, struct call *call);
+bool call_start(struct etcd_member *member, struct pending_call *call);
 
 /* Drops, without a reply, the calls that `request` replaces: the previous watch, or calls beyond the limits on copies
  * and on their number. Returns true if there were any. */
-bool calls_replace(struct member *member, const struct etcd_call *request);
+bool calls_replace(struct etcd_member *member, const struct etcd_call *request);
 
 /* Starts the queued calls to this etcd server, and passes on replies and errors. */
-void calls_run(struct member *member);
+void calls_run(struct etcd_member *member);
 
 /* Ends the calls of a connection that is being replaced. Calls from client_call() fail if they were started, and
  * otherwise stay queued. */
-void calls_abandon(struct member *member, const struct failure *failure);
+void calls_abandon(struct etcd_member *member, const struct failure *failure);
 
 /* Frees all calls. The connection must be closed. */
-void calls_finish(struct member *member);
+void calls_finish(struct etcd_member *member);
 
 /* identity.c: Reads the etcd cluster id from a response, and counts it as this server's vote. */
-void identity_note(struct member *member, struct pb message);
+void identity_note(struct etcd_member *member, struct pb message);
 
 /* Records that this server has given no vote on the etcd cluster id, since its connection failed or did not reveal the
  * id. */
-void identity_miss(struct member *member);
+void identity_miss(struct etcd_member *member);
 
 /* If the IP addresses of one name vote on the etcd cluster id, asks again those that have not voted. `moved` is true if
  * the name now has other addresses, and discards all votes. */
-void identity_restart(struct member *member, bool moved);
+void identity_restart(struct etcd_member *member, bool moved);
 
 /* Chooses the etcd cluster without the votes of slow servers, once identity::due_ns has passed. */
 void identity_run(struct client *client);
 
 /* Returns true if calls from client_call() may use this connection, because its server is taken to be in the chosen
  * etcd cluster. */
-bool identity_admits(const struct member *member);
+bool identity_admits(const struct etcd_member *member);
 
 /* identity_rejects() returns true if calls to this server must fail, because it is not in the chosen etcd cluster.
  * identity_failure() returns the error for those calls. */
-bool identity_rejects(const struct member *member);
-struct failure identity_failure(const struct member *member);
+bool identity_rejects(const struct etcd_member *member);
+struct failure identity_failure(const struct etcd_member *member);
 
 /* Returns true if the client must connect to the server's next IP address, to get another vote on the etcd cluster
  * id. */
-bool identity_needs_next_address(const struct member *member);
+bool identity_needs_next_address(const struct etcd_member *member);
 
 /* Writes "stranger_addresses" for status.json: those IP addresses of the server's name that belong to another etcd
  * cluster. */
-void identity_write(const struct member *member, struct text *text);
+void identity_write(const struct etcd_member *member, struct text *text);
 
 /* renewal.c: Keeps the expiry dates of the certificates current, by a handshake on a second socket from time to time.
- * Records a refusal in member::renewal.refusal. `event` is true if epoll has reported that socket. */
-void renewal_run(struct member *member, bool event);
+ * Records a refusal in etcd_member::renewal.refusal. `event` is true if epoll has reported that socket. */
+void renewal_run(struct etcd_member *member, bool event);
 
 /* Closes the socket that checks for renewed certificates. The next renewal_run() plans another check. */
-void renewal_stop(struct member *member);
+void renewal_stop(struct etcd_member *member);
 
 /* login.c: Returns true if the options have an etcd user with a readable password, or neither. Otherwise fills in
  * `failure`. */
 bool login_check(const struct client_options *options, struct failure *failure);
 
 /* Discards the login token for this etcd server, so that the client logs in again. */
-void login_reset(struct member *member);
+void login_reset(struct etcd_member *member);
 
 /* Abandons a running login when the connection closes. An existing login token and the backoff are kept. */
-void login_disconnect(struct member *member);
+void login_disconnect(struct etcd_member *member);
 
 /* Discards the login token that the status call `call` has used, if the token is from a later position in etcd's Raft
  * log than `raft_index`. That happens after a restore of etcd. */
-void login_verify(struct member *member, const struct call *call, uint64_t raft_index);
+void login_verify(struct etcd_member *member, const struct pending_call *call, uint64_t raft_index);
 
 /* Queues a login if one is due, or a call that keeps the login token from expiring. */
-void login_run(struct member *member);
+void login_run(struct etcd_member *member);
 
 /* login_receive() handles etcd's response to a login, and login_fail() a login that has failed. */
-void login_receive(struct member *member, struct pb message);
-void login_fail(struct member *member, const struct call *call, const struct failure *failure);
+void login_receive(struct etcd_member *member, struct pb message);
+void login_fail(
+	struct etcd_member *member, const struct pending_call *call, const struct failure *failure);
 
 /* Returns true if etcd has rejected the login token of `call`, and then arranges for a new login. */
-bool login_renew(struct member *member, const struct call *call);
+bool login_renew(struct etcd_member *member, const struct pending_call *call);
 
 /* view.c: Queues a request for the etcd server's status, if one is due. */
-void view_run(struct member *member);
+void view_run(struct etcd_member *member);
 
 /* Returns true if `call` is a transaction that must wait because etcd was last seen full. It then asks for a new status
  * of the server. */
-bool view_delays(struct member *member, const struct call *call);
+bool view_delays(struct etcd_member *member, const struct pending_call *call);
 
 /* Returns true if a transaction that view_delays() has held back must fail, because a newer status says that etcd is
  * still full. */
-bool view_refuses(const struct member *member, const struct call *call);
+bool view_refuses(const struct etcd_member *member, const struct pending_call *call);
 
 /* Handles etcd's response to a request from view_run(), and stores the server's status. */
-void view_receive(struct member *member, const struct call *call, struct pb message);
+void view_receive(struct etcd_member *member, const struct pending_call *call, struct pb message);
 
 /* Updates what is known of the etcd servers after any call has failed, for example that etcd is full or has no
  * leader. */
-void view_fail(struct member *member, const struct call *call, const struct failure *failure);
+void view_fail(
+	struct etcd_member *member, const struct pending_call *call, const struct failure *failure);
 
 #endif

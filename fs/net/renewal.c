@@ -13,7 +13,7 @@
 #define RETRY_NS (10000 * MS)             /* after a refusal */
 #define HANDSHAKE_NS (10000 * MS)
 
-static void renewal_plan(struct member *member)
+static void renewal_plan(struct etcd_member *member)
 {
 	const int64_t left_ms = tls_expiry(&member->grpc.transport.tls) - time(NULL) * 1000LL;
 	uint64_t wait_ns = left_ms < SOON_MS ? OFTEN_NS : SELDOM_NS;
@@ -23,7 +23,7 @@ static void renewal_plan(struct member *member)
 	member->renewal.due_ns = member->client->now_ns + client_jitter(wait_ns);
 }
 
-static void renewal_begin(struct member *member)
+static void renewal_begin(struct etcd_member *member)
 {
 	const struct transport *used = &member->grpc.transport;
 	struct grpc *grpc = &member->renewal.grpc;
@@ -37,14 +37,14 @@ static void renewal_begin(struct member *member)
 	member->renewal.due_ns = member->client->now_ns + HANDSHAKE_NS;
 }
 
-void renewal_stop(struct member *member)
+void renewal_stop(struct etcd_member *member)
 {
 	if (member->renewal.grpc.session)
 		grpc_close(&member->renewal.grpc);
 	member->renewal.due_ns = 0;
 }
 
-void renewal_run(struct member *member, bool event)
+void renewal_run(struct etcd_member *member, bool event)
 {
 	struct grpc *grpc = &member->renewal.grpc;
 	struct tls *tls = &member->grpc.transport.tls;

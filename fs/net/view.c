@@ -9,9 +9,10 @@
 #define TOKEN_NS (3000 * MS)  /* for the first status with the token of an earlier connection */
 
 /* A user that may not see the status reads a key instead. That shows the cluster id, and that there is a leader. */
-static void view_ask(struct member *member, enum etcd_kind kind)
+static void view_ask(struct etcd_member *member, enum etcd_kind kind)
 {
-	struct call *call = call_add(member, &(struct etcd_call){.kind = kind, .key = "lokt/"});
+	struct pending_call *call =
+		call_add(member, &(struct etcd_call){.kind = kind, .key = "lokt/"});
 
 	if (!call)
 		return;
@@ -21,7 +22,7 @@ static void view_ask(struct member *member, enum etcd_kind kind)
 	member->view.due_ns = NEVER;
 }
 
-void view_run(struct member *member)
+void view_run(struct etcd_member *member)
 {
 	if (client_is_due(member->client, member->view.due_ns))
 		view_ask(member, ETCD_STATUS);
@@ -29,7 +30,7 @@ void view_run(struct member *member)
 
 /* etcd 3.4 logs a transaction that it rejects under its alarm for space. A member that restarts just after the alarm is disarmed
  * applies it after all, and differs from the others from then on. So a full etcd gets none. */
-bool view_delays(struct member *member, const struct call *call)
+bool view_delays(struct etcd_member *member, const struct pending_call *call)
 {
 	if (call->kind != ETCD_TXN || !member->view.full)
 		return false;
@@ -40,21 +41,21 @@ bool view_delays(struct member *member, const struct call *call)
 	return true;
 }
 
-bool view_refuses(const struct member *member, const struct call *call)
+bool view_refuses(const struct etcd_member *member, const struct pending_call *call)
 {
 	return call->state == CALL_WAITING && call->kind == ETCD_TXN && member->view.full &&
 		member->view.seen_ns > call->started_ns;
 }
 
 /* The calls that wait for the answer run next. */
-static void fullness_note(struct member *member, bool full)
+static void fullness_note(struct etcd_member *member, bool full)
 {
 	if (member->view.full)
 		client_wake(member->client, member->client->now_ns);
 	member->view.full = full;
 }
 
-void view_receive(struct member *member, const struct call *call, struct pb message)
+void view_receive(struct etcd_member *member, const struct pending_call *call, struct pb message)
 {
 	const uint64_t now_ns = member->client->now_ns;
 	const bool told = call->kind == ETCD_STATUS;
@@ -75,7 +76,8 @@ void view_receive(struct member *member, const struct call *call, struct pb mess
 }
 
 /* The failure of one member may change the leader of all. */
-void view_fail(struct member *member, const struct call *call, const struct failure *failure)
+void view_fail(
+	struct etcd_member *member, const struct pending_call *call, const struct failure *failure)
 {
 	struct client *client = member->client;
 	const uint64_t soon_ns = client->now_ns + TROUBLE_NS;
@@ -105,7 +107,8 @@ void view_fail(struct member *member, const struct call *call, const struct fail
 		client->members[i].view.full = true;
 	if (failure->result != ETCD_UNAVAILABLE && failure->result != ETCD_COMPACTED)
 		return;
-	for (struct member *each = client->members; each < client->members + client->count; each++)
+	for (struct etcd_member *each = client->members; each < client->members + client->count;
+		each++)
 		if (each->view.due_ns != NEVER && each->view.due_ns > soon_ns)
 			each->view.due_ns = soon_ns;
 }
@@ -125,13 +128,13 @@ static void alarm_write(struct text *text, const char *name, bool raised)
 }
 
 /* The last status of a member that is gone says nothing about etcd's alarms now. */
-static bool alarms_are_current(const struct member *member)
+static bool alarms_are_current(const struct etcd_member *member)
 {
 	return member_is_reachable(member);
 }
 
 /* The same holds for its certificates. Those of a member that is refused are seen again at each attempt. */
-static bool dates_are_current(const struct member *member)
+static bool dates_are_current(const struct etcd_member *member)
 {
 	return member->down.result != ETCD_UNAVAILABLE;
 }
@@ -150,7 +153,7 @@ static void dates_write(const struct tls *tls, struct text *text)
 	date_write(text, "client_ca_expires_at", tls->own.ca_ms);
 }
 
-static void status_write(const struct member *member, struct text *text)
+static void status_write(const struct etcd_member *member, struct text *text)
 {
 	const struct etcd_status *status = &member->view.status;
 	const bool has_leader = member->grpc.ready && status->leader;
@@ -172,7 +175,7 @@ static void status_write(const struct member *member, struct text *text)
 	text_key_u64(text, "age_ms", (clock_mono() - member->view.seen_ns) / MS);
 }
 
-static struct failure trouble_find(const struct member *member)
+static struct failure trouble_find(const struct etcd_member *member)
 {
 	if (member->down.result)
 		return member->down;
@@ -181,7 +184,7 @@ static struct failure trouble_find(const struct member *member)
 	return member->login.failure.result ? member->login.failure : member->view.failure;
 }
 
-static void peer_write(const struct member *member, struct text *text)
+static void peer_write(const struct etcd_member *member, struct text *text)
 {
 	flag_write(text, "reachable", member_is_reachable(member));
 	flag_write(text, "stranger", identity_rejects(member));
@@ -194,7 +197,7 @@ static void peer_write(const struct member *member, struct text *text)
 	}
 }
 
-static void member_write(const struct member *member, struct text *text)
+static void member_write(const struct etcd_member *member, struct text *text)
 {
 	const struct tls *tls = &member->grpc.transport.tls;
 	const struct failure failure = trouble_find(member);
@@ -216,7 +219,7 @@ static void member_write(const struct member *member, struct text *text)
 	text_put(text, "}");
 }
 
-static bool is_healthy(const struct member *member)
+static bool is_healthy(const struct etcd_member *member)
 {
 	const bool answered = member->view.status.leader || member->peer.secretive;
 
@@ -229,7 +232,7 @@ struct client_health client_health(const struct client *client)
 	struct client_health health = {.members = client->count};
 
 	for (unsigned i = 0; i < client->count; i++) {
-		const struct member *member = &client->members[i];
+		const struct etcd_member *member = &client->members[i];
 		const int64_t expires_ms = tls_expiry(&member->grpc.transport.tls);
 
 		health.healthy += is_healthy(member);

@@ -20,38 +20,38 @@
 #include "process.h"
 
 /* A process or a holder at a lock. Lists of these are sorted by the name, then by `start_ns`, then by `pid`. */
-struct party {
+struct presence {
 	const char *name; /* of the lock; part of the status */
 	int64_t start_ns, pid;
 	cJSON *holder; /* of a hold that its opener has left */
 };
 
-struct parties {
-	ARRAY(struct party);
+struct presences {
+	ARRAY(struct presence);
 };
 
 /* The holders without their opener, and the mount that they belong to. */
 struct keeper_search {
-	struct parties left; /* those holders */
+	struct presences left; /* those holders */
 	/* The local holders that still have their hold, without `start_ns`. */
-	struct parties present;
-	struct parties seen; /* the processes that have a lock of `left` open */
+	struct presences present;
+	struct presences seen; /* the processes that have a lock of `left` open */
 	struct statx root;
-	int64_t opener;    /* the last one that was looked at: many locks may be of one process */
-	bool opener_has;   /* something of the mount open */
-	struct party last; /* the process whose descriptors are being read */
-	const char *file;  /* openers_find(): the path, and the pids found */
+	int64_t opener;  /* the last one that was looked at: many locks may be of one process */
+	bool opener_has; /* something of the mount open */
+	struct presence last; /* the process whose descriptors are being read */
+	const char *file;     /* openers_find(): the path, and the pids found */
 	cJSON *pids;
 };
 
 static int name_compare(const void *a, const void *b)
 {
-	return strcmp(((const struct party *)a)->name, ((const struct party *)b)->name);
+	return strcmp(((const struct presence *)a)->name, ((const struct presence *)b)->name);
 }
 
-static int party_compare(const void *one, const void *other)
+static int presence_compare(const void *one, const void *other)
 {
-	const struct party *a = one, *b = other;
+	const struct presence *a = one, *b = other;
 	const int order = name_compare(a, b);
 
 	if (order != 0)
@@ -61,17 +61,18 @@ static int party_compare(const void *one, const void *other)
 	return a->pid < b->pid ? -1 : a->pid > b->pid;
 }
 
-static void parties_sort(struct parties *parties)
+static void presences_sort(struct presences *presences)
 {
-	if (parties->count > 0)
-		qsort(parties->at, parties->count, sizeof(*parties->at), party_compare);
+	if (presences->count > 0)
+		qsort(presences->at, presences->count, sizeof(*presences->at), presence_compare);
 }
 
-static const struct party *party_find(
-	const struct parties *parties, struct party key, int (*compare)(const void *, const void *))
+static const struct presence *presence_find(const struct presences *presences, struct presence key,
+	int (*compare)(const void *, const void *))
 {
-	return parties->count ? bsearch(&key, parties->at, parties->count, sizeof(key), compare)
-			      : NULL;
+	return presences->count
+		? bsearch(&key, presences->at, presences->count, sizeof(key), compare)
+		: NULL;
 }
 
 /* Reads the path of a descriptor that may be a hold on this mount: one that was opened with O_PATH is none, and its
@@ -92,14 +93,14 @@ static bool descriptor_read(
 }
 
 /* Whether another holder of the lock, which still has its own, is the process or an ancestor of it. */
-static bool is_anothers(const struct keeper_search *search, const struct party *seen)
+static bool is_anothers(const struct keeper_search *search, const struct presence *seen)
 {
-	struct party key = {.name = seen->name};
+	struct presence key = {.name = seen->name};
 
-	if (!party_find(&search->present, key, name_compare))
+	if (!presence_find(&search->present, key, name_compare))
 		return false;
 	for (key.pid = seen->pid; key.pid > 1; key.pid = process_parent(key.pid))
-		if (party_find(&search->present, key, party_compare))
+		if (presence_find(&search->present, key, presence_compare))
 			return true;
 	return false;
 }
@@ -112,14 +113,14 @@ static void seen_add(struct keeper_search *search, int64_t pid, const char *path
 	strcpy(names, strrchr(path, '/') + 1);
 	names[strcspn(names, "@ ")] = '\0'; /* " (deleted)" may follow */
 	for (const char *name; (name = strsep(&rest, "+"));) {
-		const struct party *left =
-			party_find(&search->left, (struct party){.name = name}, name_compare);
+		const struct presence *left =
+			presence_find(&search->left, (struct presence){.name = name}, name_compare);
 
 		if (!left)
 			continue;
 		if (search->last.pid != pid)
 			search->last =
-				(struct party){.start_ns = process_start_ns(pid), .pid = pid};
+				(struct presence){.start_ns = process_start_ns(pid), .pid = pid};
 		search->last.name = left->name;
 		array_add(&search->seen, search->last);
 	}
@@ -178,22 +179,22 @@ static void lock_note(struct keeper_search *search, const cJSON *lock)
 
 		if (is_left(search, holder))
 			array_add(&search->left,
-				((struct party){
+				((struct presence){
 					name, json_int(holder, "pid_start_ns", 0), pid, holder}));
 		else if (!host_is_remote(holder))
-			array_add(&search->present, ((struct party){.name = name, .pid = pid}));
+			array_add(&search->present, ((struct presence){.name = name, .pid = pid}));
 	}
 }
 
 /* Gives its keepers to the eldest holder that is left at a lock: all who have the lock open and are not older than it.
  * `*at` advances through keeper_search::seen. Returns the first of them that was seen, or NULL. The others follow it. */
-static const struct party *keepers_list(
-	struct keeper_search *search, const struct party *left, size_t *at, cJSON *keepers)
+static const struct presence *keepers_list(
+	struct keeper_search *search, const struct presence *left, size_t *at, cJSON *keepers)
 {
-	struct party *first = NULL, *end = NULL;
+	struct presence *first = NULL, *end = NULL;
 
 	for (; *at < search->seen.count && name_compare(&search->seen.at[*at], left) <= 0; ++*at) {
-		struct party *seen = &search->seen.at[*at];
+		struct presence *seen = &search->seen.at[*at];
 
 		if (seen->start_ns < left->start_ns || (end && end[-1].pid == seen->pid) ||
 			is_anothers(search, seen) ||
@@ -210,12 +211,12 @@ static const struct party *keepers_list(
  * array only refers to that. */
 static void keepers_assign(struct keeper_search *search)
 {
-	const struct party *seen = NULL;
+	const struct presence *seen = NULL;
 	const cJSON *keeper = NULL;
 	size_t at = 0;
 
 	for (size_t i = 0; i < search->left.count; i++) {
-		const struct party *left = &search->left.at[i];
+		const struct presence *left = &search->left.at[i];
 
 		if (i == 0 || name_compare(left - 1, left) != 0) {
 			cJSON *keepers = cJSON_AddArrayToObject(left->holder, "keepers");
@@ -259,11 +260,11 @@ void keepers_find(const char *root, cJSON *status)
 	cJSON_ArrayForEach(lock, locks) {
 		lock_note(&search, lock);
 	}
-	parties_sort(&search.left);
-	parties_sort(&search.present);
+	presences_sort(&search.left);
+	presences_sort(&search.present);
 	if (search.left.count > 0)
 		processes_look(&search, seen_add);
-	parties_sort(&search.seen);
+	presences_sort(&search.seen);
 	keepers_assign(&search);
 	first_renew(status);
 	cJSON_ArrayForEach(lock, locks) {

@@ -20,7 +20,7 @@
 #define BRIEF_DESCRIPTION 80 /* bytes */
 
 /* One of a card's three lists. */
-struct list {
+struct card_list {
 	const char *part; /* that prints an item */
 	size_t count;     /* of the items so far, also those left out */
 };
@@ -30,7 +30,8 @@ static size_t listed_most(const struct cards *cards)
 	return cards->brief ? BRIEF_LISTED : LISTED;
 }
 
-static void item_put(const struct cards *cards, struct list *list, const cJSON *item, int64_t ms)
+static void item_put(
+	const struct cards *cards, struct card_list *list, const cJSON *item, int64_t ms)
 {
 	const struct party party = party_of(item);
 	const bool named = json_count(item, "names") > 1 || freeze_of(item).wide;
@@ -46,7 +47,7 @@ static void item_put(const struct cards *cards, struct list *list, const cJSON *
 		{"reason", party.reason}, {"place", numeral_of(list->count).text});
 }
 
-static void list_end(const struct cards *cards, const struct list *list)
+static void list_end(const struct cards *cards, const struct card_list *list)
 {
 	if (list->count > listed_most(cards))
 		MARKUP(cards->markup, "unlisted",
@@ -55,7 +56,7 @@ static void list_end(const struct cards *cards, const struct list *list)
 
 static void claims_put(const struct cards *cards, const struct job_row *row)
 {
-	struct list holders = {"holder", 0}, waiters = {"waiter", 0};
+	struct card_list holders = {"holder", 0}, waiters = {"waiter", 0};
 
 	json_each(holder, row->lock.json, "holders")
 		item_put(cards, &holders, holder, party_of(holder).age_ms);
@@ -76,7 +77,7 @@ static const cJSON *freeze_next(
 
 static void freezes_put(const struct cards *cards, const struct job_row *row)
 {
-	struct list freezes = {"freeze", 0};
+	struct card_list freezes = {"freeze", 0};
 
 	for (const cJSON *freeze = NULL; (freeze = freeze_next(cards, row, freeze));)
 		item_put(cards, &freezes, freeze, freeze_of(freeze).left_ms);
