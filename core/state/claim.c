@@ -148,6 +148,14 @@ void kept_forget(struct engine *engine, struct claim *claim)
 	free(kept);
 }
 
+/* What it counts as among its user's limits. */
+static enum limit claim_limit(const struct claim *claim)
+{
+	if (claim->state == CLAIM_WAITING || claim->state == CLAIM_PAUSED)
+		return LIMIT_WAITERS;
+	return claim->kind == HOLD_LEASE ? LIMIT_LEASES : LIMIT_HOLDS;
+}
+
 enum err claim_create(struct engine *engine, const struct claim_form *form, struct claim **created)
 {
 	struct claim *claim = claim_alloc(engine, form);
@@ -199,13 +207,6 @@ void claim_destroy(struct engine *engine, struct claim *claim)
 	if (claim->link[0].lock->file)
 		extent_finish(engine, claim);
 	claim_free(engine, claim);
-}
-
-enum limit claim_limit(const struct claim *claim)
-{
-	if (claim->state == CLAIM_WAITING || claim->state == CLAIM_PAUSED)
-		return LIMIT_WAITERS;
-	return claim->kind == HOLD_LEASE ? LIMIT_LEASES : LIMIT_HOLDS;
 }
 
 void claim_index(struct engine *engine, struct claim *claim, uint64_t id)

@@ -221,9 +221,6 @@ void claim_arm(struct engine *engine, struct claim *claim);
 /* Sets the moment when its TTL ends, or NEVER. */
 void claim_expire_at(struct engine *engine, struct claim *claim, uint64_t deadline_ns);
 
-/* What it counts as among its user's limits. */
-enum limit claim_limit(const struct claim *claim);
-
 /* Fills in the numbers of a hold's slots. */
 void claim_slots(const struct claim *claim, struct slot_list *list);
 

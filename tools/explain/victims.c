@@ -10,6 +10,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/processes.h"
+#include "client/children.h"
 #include "client/holder.h"
 #include "client/process.h"
 
@@ -150,6 +151,25 @@ static bool lease_jobs_add(
 	return inherits;
 }
 
+/* Writes the processes in `victims` as "pid 12 (make all), pid 13 (cc x.c) and 4 more", and frees the list. Returns false if
+ * the list was empty. */
+static bool victims_spell(char out[VICTIMS_TEXT], struct family *victims)
+{
+	char command[PROCESS_COMMAND];
+
+	*out = '\0';
+	for (size_t i = 0; i < victims->count && i < NAMED; i++) {
+		process_command(victims->all[i], command);
+		text_append(out, VICTIMS_TEXT, "%spid %d (%s)", i > 0 ? ", " : "",
+			(int)victims->all[i], command);
+	}
+	if (victims->count > NAMED)
+		text_append(out, VICTIMS_TEXT, " and %zu more", victims->count - NAMED);
+	free(victims->all);
+	*victims = (struct family){0};
+	return *out != '\0';
+}
+
 void lease_job_find(struct lease_job *job, const cJSON *lease, const char *name)
 {
 	struct family killed = {0}, warned = {0};
@@ -174,7 +194,9 @@ static void holder_job_add(struct family *victims, const cJSON *holder, const ch
 		job_add(victims, warden, holder_has_grace(holder) ? NULL : &descriptor);
 }
 
-void victims_add(struct family *victims, const cJSON *holder, const char *name)
+/* Adds to `victims` the processes that will be killed if this hold on the lock `name` is broken. It finds only the processes
+ * that this machine's /proc shows. */
+static void victims_add(struct family *victims, const cJSON *holder, const char *name)
 {
 	if (json_is(holder, "kind", "lease") && !holder_has_grace(holder))
 		lease_jobs_add(
@@ -189,21 +211,4 @@ bool victims_name(char out[VICTIMS_TEXT], const cJSON *holder, const char *name)
 
 	victims_add(&victims, holder, name);
 	return victims_spell(out, &victims);
-}
-
-bool victims_spell(char out[VICTIMS_TEXT], struct family *victims)
-{
-	char command[PROCESS_COMMAND];
-
-	*out = '\0';
-	for (size_t i = 0; i < victims->count && i < NAMED; i++) {
-		process_command(victims->all[i], command);
-		text_append(out, VICTIMS_TEXT, "%spid %d (%s)", i > 0 ? ", " : "",
-			(int)victims->all[i], command);
-	}
-	if (victims->count > NAMED)
-		text_append(out, VICTIMS_TEXT, " and %zu more", victims->count - NAMED);
-	free(victims->all);
-	*victims = (struct family){0};
-	return *out != '\0';
 }

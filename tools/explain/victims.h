@@ -8,17 +8,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "client/children.h"
-
 #define VICTIMS_TEXT 400
-
-/* Adds to `victims` the processes that will be killed if this hold on the lock `name` is broken. It finds only the processes
- * that this machine's /proc shows. */
-void victims_add(struct family *victims, const cJSON *holder, const char *name);
-
-/* Writes the processes in `victims` as "pid 12 (make all), pid 13 (cc x.c) and 4 more", and frees the list. Returns false if
- * the list was empty. */
-bool victims_spell(char out[VICTIMS_TEXT], struct family *victims);
 
 /* Lists the processes that will be killed if this hold on the lock `name` is broken: "pid 12 (make all), pid 13 (cc x.c)".
  * Returns false if there are none. */
