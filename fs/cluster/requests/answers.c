@@ -84,7 +84,8 @@ static bool has_lapsed(const struct cluster *cluster, const struct ticket *ticke
 				room.owner)) != ticket->outcome.value;
 }
 
-void ticket_give(struct cluster *cluster, struct ticket *ticket)
+/* Answers the request of a DECIDED ticket with its outcome. The ticket then becomes HOLDING or is freed. */
+static void ticket_give(struct cluster *cluster, struct ticket *ticket)
 {
 	struct answer answer = answer_of(cluster, ticket, ticket->outcome.err);
 	const bool renews = ticket->kind == EVENT_RENEW || ticket->kind == EVENT_RENEW_NAME;

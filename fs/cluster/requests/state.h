@@ -156,9 +156,6 @@ void ticket_silence(struct cluster *cluster, struct ticket *ticket);
  * caller must not use the ticket again. */
 void ticket_abort(struct cluster *cluster, struct ticket *ticket, enum err err);
 
-/* Answers the request of a DECIDED ticket with its outcome. The ticket then becomes HOLDING or is freed. */
-void ticket_give(struct cluster *cluster, struct ticket *ticket);
-
 /* Marks a HOLDING ticket as LOST and notifies the holder. Does nothing in any other state. */
 void ticket_lose(struct cluster *cluster, struct ticket *ticket);
 
