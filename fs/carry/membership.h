@@ -6,6 +6,11 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define CLUSTER_NAME_MAX 64
+/* How long a request may wait for etcd before it fails with ERR_LOG. The failed request may still take effect. Requests
+ * that wait for a lock are exempt. */
+#define CLUSTER_PATIENCE_MS 5000
+
 struct membership {
 	/* These fields are also saved in the state directory, for the next mount. */
 	struct persisted {

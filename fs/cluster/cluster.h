@@ -19,10 +19,6 @@
 #include "fs/carry/membership.h"
 #include "fs/net/etcd.h"
 
-#define CLUSTER_NAME_MAX 64
-/* How long a request may wait for etcd before it fails with ERR_LOG. The failed request may still take effect. Requests
- * that wait for a lock are exempt. */
-#define CLUSTER_PATIENCE_MS 5000
 /* A request with the option `latest` replaces its user's earlier waiter for the same lock. Two such requests that are
  * made within this time count as simultaneous, and the order of their commits decides which is the newer one. */
 #define CLUSTER_TIE_MS 500

@@ -7,6 +7,7 @@
 
 #include "core/rules/write.h"
 #include "fs/carry/carry.h"
+#include "fs/cluster/machine/proposal.h"
 #include "host.h"
 
 /* A request of the kernel that changes a file. */

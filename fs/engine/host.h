@@ -8,10 +8,11 @@
 #include "backend.h"
 #include "core/engine.h"
 #include "core/state/node.h"
+#include "fs/carry/membership.h"
 #include "fs/log/journal.h"
 #include "fs/store/contents.h"
 #include "fs/system/clock.h"
-#include "uplink.h"
+#include "uplink_options.h"
 
 struct host {
 	const struct backend *backend;

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "core/base/timer.h"
+#include "fs/carry/membership.h"
 #include "fs/system/clock.h"
 
 #define TURN_MS 10

@@ -2,8 +2,9 @@
 #ifndef FS_TRIAL_CONNECT_H
 #define FS_TRIAL_CONNECT_H
 
+#include "fs/net/client.h"
 #include "fs/store/member.h"
-#include "uplink.h"
+#include "uplink_options.h"
 
 enum connect_result {
 	CONNECT_WORKS,  /* a member has shown this host's cluster */

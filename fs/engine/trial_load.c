@@ -6,6 +6,7 @@
 
 #include "core/base/timer.h"
 #include "fs/cluster/cluster.h"
+#include "fs/net/client.h"
 #include "fs/system/clock.h"
 
 #define TURN_MS 10

@@ -2,7 +2,8 @@
 #ifndef FS_TRIAL_LOAD_H
 #define FS_TRIAL_LOAD_H
 
-#include "uplink.h"
+#include "core/engine.h"
+#include "uplink_options.h"
 
 /* Returns true if the state was loaded within `ms` milliseconds. */
 bool trial_load(const struct uplink_options *options, const struct settings *settings, uint64_t ms);

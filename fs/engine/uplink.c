@@ -1,6 +1,4 @@
-/* Implements the backend of a host in a cluster, which keeps the log in etcd. See uplink.h and backend.h. */
-#include "uplink.h"
-
+/* Implements the backend of a host in a cluster, which keeps the log in etcd. See backend.h. */
 #include <string.h>
 #include <sys/param.h>
 #include <syslog.h>

@@ -1,7 +1,9 @@
-/* Joins a cluster and connects it to etcd. Only uplink.c includes this. */
+/* Joins a cluster and connects it to etcd. */
 #ifndef FS_UPLINK_OPEN_H
 #define FS_UPLINK_OPEN_H
 
+#include "fs/cluster/cluster.h"
+#include "fs/net/client.h"
 #include "fs/store/member.h"
 #include "host.h"
 
@@ -26,5 +28,9 @@ void uplink_close(struct host *host);
 /* Serves etcd alone, while the cluster's state is below `state`. Gives up after `ms` without progress, and after `most_ms` in
  * any case. It also returns when a session ends, since its holders have to be told. */
 void uplink_await(struct host *host, enum cluster_state state, uint64_t ms, uint64_t most_ms);
+
+/* Checks that this program can create an etcd client with these options, without connecting. Returns false after a
+ * message if it cannot. */
+bool uplink_try(const struct uplink_options *options);
 
 #endif

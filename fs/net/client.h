@@ -3,19 +3,11 @@
 #ifndef FS_CLIENT_H
 #define FS_CLIENT_H
 
+#include "client_options.h"
 #include "core/base/text.h"
 #include "etcd.h"
 
-#define CLIENT_MEMBERS 9 /* the most etcd servers that a client can be given */
-#define CLIENT_WHY 320   /* the size of a buffer for an error message */
-
-/* The mount options for the connection to etcd. The strings must outlive the client, and are NULL if not given. */
-struct client_options {
-	char *etcd[CLIENT_MEMBERS]; /* https://HOST:PORT or http://HOST:PORT */
-	unsigned members;
-	char *ca, *cert, *key; /* paths of the files for TLS */
-	char *user, *password_file;
-};
+#define CLIENT_WHY 320 /* the size of a buffer for an error message */
 
 struct client;
 

@@ -7,7 +7,8 @@
 
 #include "core/engine.h"
 #include "core/base/spec.h"
-#include "fs/engine/uplink.h"
+#include "fs/carry/membership.h"
+#include "fs/engine/uplink_options.h"
 
 #define OPTIONS_USAGE 64 /* the exit code for what is no usage */
 

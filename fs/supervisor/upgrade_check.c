@@ -16,6 +16,7 @@
 #include "fs/cluster/cluster.h"
 #include "fs/engine/trial_connect.h"
 #include "fs/engine/trial_load.h"
+#include "fs/engine/uplink_open.h"
 #include "fs/log/recovery.h"
 #include "fs/store/state_file.h"
 #include "fs/system/clock.h"

@@ -1,9 +1,11 @@
-/* Runs a host of a cluster: connects the code in fs/cluster/ to etcd, to the clocks and to the state directory. */
-#ifndef FS_UPLINK_H
-#define FS_UPLINK_H
+/* Defines the mount options for a cluster. A daemon that is built without the cluster parses them too. */
+#ifndef FS_UPLINK_OPTIONS_H
+#define FS_UPLINK_OPTIONS_H
 
-#include "fs/cluster/cluster.h"
-#include "fs/net/client.h"
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "fs/net/client_options.h"
 
 /* The mount options for a cluster. */
 struct uplink_options {
@@ -20,9 +22,5 @@ struct uplink_options {
 	/* True if a mount option sets a limit, so that this host's limits replace the cluster's. */
 	bool imposes;
 };
-
-/* Checks that this program can create an etcd client with these options, without connecting. Returns false after a
- * message if it cannot. */
-bool uplink_try(const struct uplink_options *options);
 
 #endif
