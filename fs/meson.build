@@ -5,7 +5,7 @@ daemon_main = files('main.c')
 daemon_sources = files(
   'carry/carry.c', 'carry/inode.c', 'carry/promise.c', 'carry/spool.c',
   'engine/files.c', 'engine/host.c', 'engine/local.c', 'engine/removed.c', 'engine/takeover.c',
-  'engine/trial_connect.c', 'engine/trial_load.c', 'engine/uplink.c', 'engine/uplink_metrics.c', 'engine/uplink_open.c',
+  'engine/uplink/trial_connect.c', 'engine/uplink/trial_load.c', 'engine/uplink/uplink.c', 'engine/uplink/uplink_metrics.c', 'engine/uplink/uplink_open.c',
   'files/common/attr.c', 'files/common/errors.c', 'files/common/handle.c', 'files/common/label.c', 'files/common/refusal.c',
   'files/common/idle_names.c', 'files/common/request.c', 'files/common/rights.c', 'files/common/sizes.c', 'files/common/text_file.c', 'files/common/wait.c',
   'files/locks/deadlock.c', 'files/locks/freeze_file.c', 'files/locks/hold_file.c', 'files/locks/hold_open.c',

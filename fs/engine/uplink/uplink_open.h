@@ -5,7 +5,7 @@
 #include "fs/cluster/cluster.h"
 #include "fs/net/client.h"
 #include "fs/store/member.h"
-#include "host.h"
+#include "fs/engine/host.h"
 
 struct uplink {
 	uint64_t

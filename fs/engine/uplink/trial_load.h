@@ -3,7 +3,7 @@
 #define FS_TRIAL_LOAD_H
 
 #include "core/engine.h"
-#include "uplink_options.h"
+#include "fs/engine/uplink_options.h"
 
 /* Returns true if the state was loaded within `ms` milliseconds. */
 bool trial_load(const struct uplink_options *options, const struct settings *settings, uint64_t ms);

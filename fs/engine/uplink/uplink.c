@@ -6,12 +6,12 @@
 
 #include "core/base/timer.h"
 #include "core/state/node.h"
-#include "files.h"
+#include "fs/engine/files.h"
 #include "fs/carry/carry.h"
 #include "fs/system/message.h"
 #include "fs/system/restart.h"
 #include "uplink_metrics.h"
-#include "removed.h"
+#include "fs/engine/removed.h"
 #include "uplink_open.h"
 
 #define LEAVE_MS 1500 /* how long to wait for the last commits */

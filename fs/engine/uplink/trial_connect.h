@@ -4,7 +4,7 @@
 
 #include "fs/net/client.h"
 #include "fs/store/member.h"
-#include "uplink_options.h"
+#include "fs/engine/uplink_options.h"
 
 enum connect_result {
 	CONNECT_WORKS,  /* a member has shown this host's cluster */

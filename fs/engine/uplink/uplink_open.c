@@ -15,7 +15,7 @@
 #include "core/base/timer.h"
 #include "fs/log/retirement.h"
 #include "fs/system/message.h"
-#include "removed.h"
+#include "fs/engine/removed.h"
 
 #define CHECKPOINT_WORK (4 << 20)
 #define QUOTA_WORKS 32 /* of those must fit into etcd's quota */
