@@ -39,7 +39,7 @@ subdir('tools')
 # A release is optimized as one program. It has objects of its own, since tests wrap functions between those of the libraries.
 whole = get_option('buildtype') == 'release'
 loktfs_exe = executable('loktfs', daemon_main, static_sources, commit_h, whole ? core_sources + daemon_sources : [],
-  link_with: whole ? cluster_lib : daemon_lib, dependencies: [core, fuse, net],
+  link_with: whole ? [] : daemon_lib, dependencies: [core, fuse, uplink],
   override_options: whole ? ['b_lto=true'] : [], install: true, install_dir: get_option('sbindir'))
 lokt_exe = executable('lokt', lokt_sources, commit_h, dependencies: lokt_needs, install: true)
 

@@ -1,11 +1,9 @@
 # The daemon. The tests link all of it but main().
 subdir('cluster')
-subdir('net')
 daemon_main = files('main.c')
 daemon_sources = files(
   'carry/carry.c', 'carry/inode.c', 'carry/promise.c', 'carry/spool.c',
   'engine/files.c', 'engine/host.c', 'engine/local.c', 'engine/removed.c', 'engine/takeover.c',
-  'engine/uplink/trial_connect.c', 'engine/uplink/trial_load.c', 'engine/uplink/uplink.c', 'engine/uplink/uplink_metrics.c', 'engine/uplink/uplink_open.c',
   'files/common/attr.c', 'files/common/errors.c', 'files/common/handle.c', 'files/common/label.c', 'files/common/refusal.c',
   'files/common/idle_names.c', 'files/common/request.c', 'files/common/rights.c', 'files/common/sizes.c', 'files/common/text_file.c', 'files/common/wait.c',
   'files/locks/deadlock.c', 'files/locks/freeze_file.c', 'files/locks/hold_file.c', 'files/locks/hold_open.c',
@@ -43,4 +41,18 @@ daemon_sources = files(
 )
 daemon_sources += custom_target('readme.c', output: 'readme.c', command: [find_program('python3'), '@INPUT@', '@OUTPUT@'],
   input: ['files/views/embed.py', 'files/views/readme.txt'])
-daemon_lib = static_library('daemon', daemon_sources, link_with: cluster_lib, dependencies: [core, fuse, net])
+
+# Without libnghttp2, or with `meson setup --auto-features=disabled`, the daemon serves one host and has no code of the cluster.
+nghttp2 = dependency('libnghttp2', required: static ? true : get_option('auto_features'), static: static)
+if nghttp2.found()
+  subdir('net')
+  daemon_sources += files(
+    'engine/uplink/trial.c', 'engine/uplink/trial_connect.c', 'engine/uplink/trial_load.c', 'engine/uplink/uplink.c',
+    'engine/uplink/uplink_metrics.c', 'engine/uplink/uplink_open.c',
+  )
+  uplink = declare_dependency(link_with: [cluster_lib, net_lib], dependencies: net_needs)
+else
+  daemon_sources += files('engine/uplink/absent.c')
+  uplink = dependency('threads')
+endif
+daemon_lib = static_library('daemon', daemon_sources, dependencies: [core, fuse, uplink])

@@ -1,62 +1,20 @@
 /* See upgrade_check.h. */
 #include "upgrade_check.h"
 
-#include <fcntl.h>
-#include <poll.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
-#include <sys/param.h>
-#include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
 #include "core/base/timer.h"
 #include "fs/carry/carry.h"
-#include "fs/cluster/cluster.h"
-#include "fs/engine/uplink/trial_connect.h"
-#include "fs/engine/uplink/trial_load.h"
-#include "fs/engine/uplink/uplink_open.h"
+#include "fs/engine/uplink/trial.h"
 #include "fs/log/recovery.h"
-#include "fs/store/state_file.h"
 #include "fs/system/clock.h"
 #include "fs/system/libfuse.h"
 #include "fs/system/message.h"
 #include "fs/system/wire.h"
 
-#define LOAD_S 5    /* of TRY_S, for a cluster's state */
-#define CONNECT_S 6 /* of TRY_S, for a new connection; a dead name server costs 5 s */
-#define GLANCE_S 2  /* in place of CONNECT_S, if a load follows */
-#define STATUS_S 2  /* of TRY_S, for the running server's status */
-#define LULL_S 4    /* of TRY_S, for a moment in which nobody waits */
-
-/* The lease of --grace 5m. It lasts as long as a loading server keeps a session. */
-#define LONG_TTL_MS 375000
-
-/* Up to this session_ttl, a session may have less than CONNECT_S left. */
-#define SHORT_TTL_MS 10000
-
-/* What the status of the running server says. */
-struct running_status {
-	/* The shortest TTL among the leases of this host's guard --grace; TIME_NONE if it has none, or 0 if no locks are listed. */
-	uint64_t grace_ms;
-	bool uses_etcd; /* a member has a leader, and no error */
-	bool serves;    /* the host's commits succeed */
-};
-
-/* Returns false after a message if this program is too old for the mount's cluster. */
-static bool rules_known(const struct options *options, int carry)
-{
-	const struct carry_head *head = carry_head_map(carry);
-
-	if (!head || head->membership.rules <= options->settings.rules)
-		return true;
-	message(LOG_ERR,
-		"the cluster uses version %u of the rules, and this loktfs knows version %u; use a "
-		"newer one",
-		head->membership.rules, options->settings.rules);
-	return false;
-}
+#define LULL_S 4 /* of TRY_S, for a moment in which nobody waits */
 
 /* Returns false after a message if the upgrade would fail a wait for a lock on a file. A script may then go on without it. */
 static bool lockers_survive(const struct options *options, int carry)
@@ -80,126 +38,11 @@ static bool lockers_survive(const struct options *options, int carry)
 	return true;
 }
 
-/* Reads the status object by object. The objects of holders and of members contain no nested object. */
-static struct running_status running_read(const char *mountpoint)
-{
-	struct running_status status = {0};
-	char path[PATH_MAX], *object = NULL;
-	const char *ttl;
-	size_t room = 0;
-
-	snprintf(path, sizeof(path), "%s/status.json", mountpoint);
-	for (FILE *file = fopen(path, "re"); file && getdelim(&object, &room, '{', file) > 0;) {
-		status.uses_etcd |=
-			strstr(object, "\"has_leader\":true") && !strstr(object, "\"error\":");
-		status.serves |= strstr(object, "\"state\":\"serving\"") != NULL;
-		if (strstr(object, "\"locks\":["))
-			status.grace_ms = TIME_NONE;
-		else if (strstr(object, ":grace-") && strstr(object, "\"local\":true") &&
-			(ttl = strstr(object, "\"ttl_ms\":")))
-			status.grace_ms =
-				MIN(status.grace_ms, strtoull(strchr(ttl, ':') + 1, NULL, 10));
-	}
-	return status;
-}
-
-/* Calls running_read() in a child, since the running server may hang. Returns zeros after a timeout. */
-static struct running_status running_ask(const char *mountpoint)
-{
-	struct running_status status = {0};
-	int ends[2];
-
-	if (pipe(ends) != 0)
-		return status;
-	if (fork() == 0) {
-		status = running_read(mountpoint);
-		_exit(write(ends[1], &status, sizeof(status)) < 0);
-	}
-	const bool answers = poll(&(struct pollfd){ends[0], POLLIN, 0}, 1, STATUS_S * 1000) > 0;
-
-	return answers && read(ends[0], &status, sizeof(status)) > 0 ? status
-								     : (struct running_status){0};
-}
-
-/* Returns false after a message unless the state loads well within this TTL. A third of it may have passed since the last
- * renewal, and guard may know an older deadline still. */
-static bool load_fits(const struct options *options, uint64_t ttl_ms, const char *otherwise)
-{
-	const uint64_t ms = MIN(ttl_ms / 3, LOAD_S * 1000);
-
-	if (trial_load(&options->uplink, &options->settings, ms))
-		return true;
-	message(LOG_ERR, "the cluster's state does not load within %u ms, so %s", (unsigned)ms,
-		otherwise);
-	return false;
-}
-
-/* Returns false after a message if only the running server's old connections work. A timeout counts only if `urgent` is true.
- * An outage that also hits the running server is no reason to refuse, even if it has only just begun. */
-static bool connection_works(const struct options *options, unsigned seconds, bool urgent)
-{
-	int dir = open(options->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	struct member own;
-	char why[CLIENT_WHY];
-
-	if (member_read(dir, &own) != 0)
-		own = (struct member){0};
-	file_close(&dir);
-	const enum connect_result result =
-		trial_connect(&options->uplink, &own, seconds * UINT64_C(1000), why);
-
-	if (result == CONNECT_WORKS || (result == CONNECT_SILENT && !urgent))
-		return true;
-	const struct running_status running = running_ask(options->mountpoint);
-
-	if (!running.uses_etcd || (result == CONNECT_ASTRAY && !running.serves))
-		return true;
-	message(LOG_ERR,
-		"a new connection to etcd fails, so the upgrade would end this host's session: %s",
-		why);
-	return false;
-}
-
-/* Returns false after a message if a lock may end while the new server connects and loads. That server renews no lease. A host that
- * can neither list its locks nor keep its session has nothing to lose, and an upgrade may be what revives it. */
-static bool locks_survive(const struct options *options, int carry)
-{
-	const struct carry_head *head = carry_head_map(carry);
-	const struct running_status running = running_ask(options->mountpoint);
-	const bool has_session = head && head->membership.deadline_ns > clock_now().boot_ns;
-	const bool has_holds = head && head->membership.deadline_ns && carry_has_locks(carry, head);
-	uint64_t ttl_ms = options->uplink.ttl_ms;
-	const char *risk = NULL; /* of a slow load */
-
-	if (has_holds && !cluster_outlasts_load(&head->membership)) {
-		risk = "this host would lose its locks under the rules of 0.1.0; upgrade when it holds no lock";
-	} else if (!running.grace_ms && has_session) {
-		ttl_ms = TIME_NONE;
-		risk = "a job of guard --grace could end; upgrade when lokt status lists the locks again";
-	} else if (running.grace_ms && running.grace_ms < LONG_TTL_MS) {
-		ttl_ms = running.grace_ms;
-		risk = "a job of guard --grace could end; upgrade when this host runs none with less than 5m";
-	}
-	if (has_session && running.uses_etcd &&
-		!connection_works(options, risk ? GLANCE_S : CONNECT_S,
-			!risk && has_holds && ttl_ms <= SHORT_TTL_MS))
-		return false;
-	return !risk || load_fits(options, ttl_ms, risk);
-}
-
-/* Hangs while the disk of a state directory takes no writes, so that the trial is late. The next server would hang in its start,
- * and lose the session that the running one keeps. */
-static void disk_await(const char *state)
-{
-	int dir = open(state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-
-	if (dir >= 0 && futimens(dir, NULL) == 0)
-		fsync(dir);
-	file_close(&dir);
-}
-
 int upgrade_tried(const struct options *options, int carry)
 {
+	const struct uplink_trial trial = {
+		&options->uplink, &options->settings, options->state, options->mountpoint, carry};
+
 	if (!carry_fits(carry)) {
 		message(LOG_ERR,
 			"the running server uses an incompatible memory layout; unmount and mount "
@@ -208,12 +51,7 @@ int upgrade_tried(const struct options *options, int carry)
 	}
 	if (!libfuse_try(options->fuse))
 		return EXIT_FAILURE;
-	if (options->uplink.cluster)
-		disk_await(options->state);
-	if (options->uplink.cluster ? !rules_known(options, carry) || !uplink_try(&options->uplink)
-				    : !recovery_try(options->state))
-		return EXIT_FAILURE;
-	if (options->uplink.cluster && !locks_survive(options, carry))
+	if (options->uplink.cluster ? !uplink_trial_passes(&trial) : !recovery_try(options->state))
 		return EXIT_FAILURE;
 	return lockers_survive(options, carry) ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -10,7 +10,8 @@
 
 #include "fs/cluster/requests/state.h"
 
-uint64_t rival_key(const struct event *event)
+/* Returns a hash of the user id and the lock names of `event`, which must be a claim with the option `latest`. */
+static uint64_t rival_key(const struct event *event)
 {
 	const char *names = event->spec->names;
 

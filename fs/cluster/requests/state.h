@@ -159,9 +159,6 @@ void ticket_abort(struct cluster *cluster, struct ticket *ticket, enum err err);
 /* Marks a HOLDING ticket as LOST and notifies the holder. Does nothing in any other state. */
 void ticket_lose(struct cluster *cluster, struct ticket *ticket);
 
-/* Returns a hash of the user id and the lock names of `event`, which must be a claim with the option `latest`. */
-uint64_t rival_key(const struct event *event);
-
 /* Sets up ticket::race for a new request with the option `latest`. The request is held back for one batch. It fails if,
  * more than CLUSTER_TIE_MS after it was made, this host learns of another mount's request that it would replace. */
 void race_begin(struct cluster *cluster, struct ticket *ticket, const struct proposal *proposal);
