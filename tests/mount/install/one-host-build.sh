@@ -17,7 +17,7 @@ refute "the daemon has code of the cluster" grep -E ' (cluster_create|machine_ap
 # The other programs of the tests come from the usual build.
 mkdir programs && ln -s "$LOKT_BUILD"/* programs && ln -sf "$T/build/loktfs" programs/loktfs || fail "cannot link the programs"
 for script in "${scripts[@]}"; do
-	LOKT_BUILD=$T/programs bash "$script" >script.log 2>&1
+	LOKT_TEST_DIR='' LOKT_BUILD=$T/programs bash "$script" >script.log 2>&1
 	[[ $? = @(0|77) ]] || fail "${script##*/} fails on that daemon: $(tail -n 20 script.log)"
 done
 
