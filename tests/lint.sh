@@ -79,7 +79,7 @@ keeps_const() {
 # What cppcheck takes for a fault and is none: server_restart() never returns, accept4(2) may be given NULL, and TINTS is
 # no tint.
 wrong=(nullPointerRedundantCheck:fs/files/{locks/hold,common/text}_file.c memleak:fs/orphans/orphan.c
-	nullPointer:fs/supervisor/control.c arrayIndexOutOfBoundsCond:tools/mosaic/screen/paint.c)
+	nullPointer:fs/supervisor/upgrade/control.c arrayIndexOutOfBoundsCond:tools/mosaic/screen/paint.c)
 
 rc=0
 sources core fs tools tests | xargs clang-format --dry-run --Werror || rc=1

@@ -3,7 +3,7 @@
 
 #include "core/base/timer.h"
 #include "fs/engine/removed.h"
-#include "fs/supervisor/background.h"
+#include "fs/supervisor/start/background.h"
 #include "fs/system/message.h"
 #include "fs/system/process.h"
 #include "fs/system/users.h"

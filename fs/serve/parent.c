@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "fs/files/common/daemon.h"
-#include "fs/supervisor/spawn.h"
+#include "fs/supervisor/start/spawn.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
 

@@ -11,9 +11,9 @@
 
 #include "fs/files/common/daemon.h"
 #include "fs/files/plain/plain.h"
-#include "fs/supervisor/background.h"
-#include "fs/supervisor/mount.h"
-#include "fs/supervisor/rlimits.h"
+#include "fs/supervisor/start/background.h"
+#include "fs/supervisor/start/mount.h"
+#include "fs/supervisor/start/rlimits.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
 #include "fs/system/proc.h"

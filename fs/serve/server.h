@@ -2,8 +2,8 @@
 #ifndef FS_SERVER_H
 #define FS_SERVER_H
 
-#include "fs/supervisor/options.h"
-#include "fs/supervisor/spawn.h"
+#include "fs/options/options.h"
+#include "fs/supervisor/start/spawn.h"
 
 /* Serves the mount of these descriptors, from the beginning or where another server died, until the mount is
  * over. The exit code. */

@@ -7,7 +7,7 @@
 
 #include "fs/carry/carry.h"
 #include "fs/system/wire.h"
-#include "spawn.h"
+#include "fs/supervisor/start/spawn.h"
 
 /* Replies EIO to a request. Returns false for a close. */
 static bool request_refuse(int fuse, const void *data, size_t len)

@@ -14,8 +14,8 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "background.h"
-#include "control.h"
+#include "fs/supervisor/start/background.h"
+#include "fs/supervisor/upgrade/control.h"
 #include "core/base/word.h"
 #include "fs/carry/carry.h"
 #include "fs/store/directory.h"
@@ -25,18 +25,18 @@
 #include "fs/system/message.h"
 #include "fs/system/mountinfo.h"
 #include "fs/system/proc.h"
-#include "hidden.h"
-#include "kernel.h"
-#include "mount.h"
-#include "notify.h"
-#include "predecessor.h"
-#include "progress.h"
-#include "recall.h"
+#include "fs/supervisor/start/hidden.h"
+#include "fs/supervisor/start/kernel.h"
+#include "fs/supervisor/start/mount.h"
+#include "fs/supervisor/start/notify.h"
+#include "fs/supervisor/comeback/predecessor.h"
+#include "fs/supervisor/comeback/progress.h"
+#include "fs/supervisor/comeback/recall.h"
 #include "refuse.h"
 #include "restarts.h"
-#include "served.h"
-#include "state_loss.h"
-#include "upgrade.h"
+#include "fs/supervisor/comeback/served.h"
+#include "fs/supervisor/comeback/state_loss.h"
+#include "fs/supervisor/upgrade/upgrade.h"
 
 #define LEAVE_MS 1000  /* for a server to leave */
 #define LISTEN_MS 2000 /* between two looks whether we can be called */

@@ -2,8 +2,8 @@
 #ifndef FS_SUPERVISOR_H
 #define FS_SUPERVISOR_H
 
-#include "options.h"
-#include "spawn.h"
+#include "fs/options/options.h"
+#include "fs/supervisor/start/spawn.h"
 
 /* Mounts, and sees to it that somebody serves until the mount is over. `launcher` is told when the mount
  * serves; -1: nobody waits for that. The exit code, after a message if it is none. */

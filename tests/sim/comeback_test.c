@@ -1,7 +1,7 @@
 /* Stories of a mount that starts again: which state directory it serves, and whether it warns. */
 #include <stdio.h>
 
-#include "fs/supervisor/comeback.h"
+#include "fs/supervisor/comeback/comeback.h"
 #include "tests/core/harness/check.h"
 
 #define DEFAULT "/var/lib/lokt"

@@ -11,9 +11,9 @@
 #include <sys/uio.h>
 
 #include "fs/carry/carry.h"
-#include "fs/supervisor/options.h"
+#include "fs/options/options.h"
 #include "fs/serve/server.h"
-#include "fs/supervisor/spawn.h"
+#include "fs/supervisor/start/spawn.h"
 #include "kernel.h"
 #include "life.h"
 #include "story.h"

@@ -16,7 +16,7 @@
 #include "fs/engine/host.h"
 #include "fs/orphans/orphan.h"
 #include "fs/store/contents.h"
-#include "fs/supervisor/options.h"
+#include "fs/options/options.h"
 #include "fs/system/prober.h"
 
 struct fuse_req;

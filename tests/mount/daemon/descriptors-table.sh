@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: checked first
 # The server's table of descriptors does not grow when many clients arrive, since growing it would stall all locks for a
-# while (fs/supervisor/rlimits.h).
+# while (fs/supervisor/start/rlimits.h).
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 ulimit -n 4096 || skip "cannot set the limit of open files"

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 
 #include "comeback.h"
-#include "options.h"
+#include "fs/options/options.h"
 
 /* Checks the other state directories that have served this mount point, without changing them. Returns false after a
  * message if one may still have locks. If they have no locks, it only warns. The caller must first unmount any dead

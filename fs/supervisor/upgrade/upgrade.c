@@ -16,7 +16,7 @@
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
 #include "fs/system/proc.h"
-#include "spawn.h"
+#include "fs/supervisor/start/spawn.h"
 #include "upgrade_check.h"
 
 #define SERVE_S 15 /* for the new server to serve */

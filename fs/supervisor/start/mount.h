@@ -3,7 +3,7 @@
 #define FS_MOUNT_H
 
 #include "fs/system/mountinfo.h"
-#include "options.h"
+#include "fs/options/options.h"
 
 /* Mounts, by root's right or fusermount3's. /dev/fuse's descriptor of the mount, which is `identity` (mountinfo.h) then,
  * and of which a read(2) never waits; -1 after a message. */

@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 #include <sys/types.h>
 
-#include "options.h"
+#include "fs/options/options.h"
 
 #define CONTROL_WORD 400 /* bytes of an answer */
 #define CONTROL_NAME 64

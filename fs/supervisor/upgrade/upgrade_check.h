@@ -2,7 +2,7 @@
 #ifndef FS_UPGRADE_CHECK_H
 #define FS_UPGRADE_CHECK_H
 
-#include "options.h"
+#include "fs/options/options.h"
 
 #define TRY_S 10 /* the supervisor kills a test run after so many seconds */
 

@@ -8,7 +8,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "options.h"
+#include "fs/options/options.h"
 
 #define ROLE_TRY "--try" /* the first argument of a program that is asked whether it could go on */
 

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-#include "options.h"
+#include "fs/options/options.h"
 
 #define ROLE_SERVE "--serve"         /* the first argument of the server … */
 #define ROLE_SUPERVISE "--supervise" /* … and of a supervisor that takes over a server which runs */

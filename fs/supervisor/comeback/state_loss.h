@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 
-#include "options.h"
+#include "fs/options/options.h"
 
 /* Warns if the log was deleted or replaced since the last mount, and leaves a note (watermark.h) for the server and for
  * lokt doctor. The state directory must be locked, and nothing may be mounted yet. `made` is true if this start has

@@ -4,7 +4,7 @@
 #ifndef FS_RECALL_H
 #define FS_RECALL_H
 
-#include "options.h"
+#include "fs/options/options.h"
 
 #define RECALL_NONE 3 /* the exit code of recall_print() if it has used no saved options */
 

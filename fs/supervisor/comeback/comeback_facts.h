@@ -3,7 +3,7 @@
 #define FS_COMEBACK_FACTS_H
 
 #include "comeback.h"
-#include "options.h"
+#include "fs/options/options.h"
 #include "served.h"
 
 /* Returns the facts, which stay valid until the next call. `latest` is the result of served_last(), or NULL. Call it only

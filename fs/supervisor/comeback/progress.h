@@ -12,7 +12,7 @@
 #include <stdint.h>
 
 #include "fs/carry/log_mark.h"
-#include "options.h"
+#include "fs/options/options.h"
 
 struct progress {
 	struct chain_head line; /* the log's last line; its `seq` is 0 if no log could be written */

@@ -14,7 +14,7 @@
 #include <stdint.h>
 
 #include "fs/store/machine_mark.h"
-#include "options.h"
+#include "fs/options/options.h"
 
 #define SERVED_NAME 32 /* the size of a file name that served_name() writes */
 

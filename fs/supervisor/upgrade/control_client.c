@@ -16,7 +16,7 @@
 #include "fs/system/message.h"
 #include "fs/system/mountinfo.h"
 #include "fs/system/proc.h"
-#include "spawn.h"
+#include "fs/supervisor/start/spawn.h"
 
 #define CALL_S 5       /* in which a supervisor is found: it may just be replaced by another */
 #define RETRY_US 20000 /* until it is looked for again */

@@ -15,7 +15,7 @@
 #include "fs/store/directory.h"
 #include "fs/store/state_file.h"
 #include "fs/system/message.h"
-#include "option_def.h"
+#include "fs/options/option_def.h"
 #include "predecessor.h"
 #include "served.h"
 
