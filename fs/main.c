@@ -23,7 +23,7 @@
 #include "fs/supervisor/upgrade/upgrade.h"
 #include "fs/supervisor/upgrade/upgrade_check.h"
 #include "fs/system/prober.h"
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 #include "fs/system/message.h"
 
 /* One of the two processes, started by the other. The exit code. */

@@ -34,10 +34,10 @@ daemon_sources = files(
   'options/mount_options.c', 'supervisor/start/notify.c', 'options/option_def.c', 'options/options.c', 'supervisor/comeback/predecessor.c',
   'supervisor/comeback/progress.c', 'supervisor/comeback/recall.c', 'supervisor/refuse.c', 'supervisor/restarts.c', 'supervisor/start/rlimits.c', 'supervisor/comeback/served.c', 'supervisor/start/spawn.c',
   'supervisor/comeback/state_loss.c', 'supervisor/supervisor.c', 'supervisor/upgrade/upgrade.c', 'supervisor/upgrade/upgrade_check.c',
-  'system/caller.c', 'system/clock.c', 'system/descriptors.c', 'system/fuser.c', 'system/inspect.c',
-  'system/libfuse.c', 'system/message.c', 'system/mount_id.c',
-  'system/mountinfo.c', 'system/patron.c', 'system/proc.c', 'system/process.c', 'system/restart.c', 'system/sample.c',
-  'system/prober.c', 'system/thread.c', 'system/users.c', 'system/wire.c', 'system/worker.c',
+  'system/proc/caller.c', 'system/clock.c', 'system/proc/descriptors.c', 'system/proc/fuser.c', 'system/proc/inspect.c',
+  'system/fuse/libfuse.c', 'system/message.c', 'system/proc/mount_id.c',
+  'system/proc/mountinfo.c', 'system/proc/patron.c', 'system/proc/proc.c', 'system/proc/process.c', 'system/restart.c', 'system/sample.c',
+  'system/prober.c', 'system/thread.c', 'system/users.c', 'system/fuse/wire.c', 'system/worker.c',
 )
 daemon_sources += custom_target('readme.c', output: 'readme.c', command: [find_program('python3'), '@INPUT@', '@OUTPUT@'],
   input: ['files/views/embed.py', 'files/views/readme.txt'])

@@ -14,7 +14,7 @@
 #include <stdint.h>
 
 #include "core/state/event.h"
-#include "fs/system/mountinfo.h"
+#include "fs/system/proc/mountinfo.h"
 #include "log_mark.h"
 #include "membership.h"
 #include "spool.h"

@@ -2,7 +2,7 @@
 #include "promise.h"
 
 #include "barrier.h"
-#include "fs/system/wire.h"
+#include "fs/system/fuse/wire.h"
 
 void promises_take(struct promises *promises, const struct carry_head *head, uint64_t seq)
 {

@@ -11,7 +11,7 @@
 #include "fs/store/contents.h"
 #include "fs/store/state_file.h"
 #include "fs/system/message.h"
-#include "fs/system/wire.h"
+#include "fs/system/fuse/wire.h"
 #include "removed.h"
 
 #define FILES_FORMAT 2 /* a program with an older format mistakes lines about files for damage */

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "fs/system/message.h"
-#include "fs/system/wire.h"
+#include "fs/system/fuse/wire.h"
 #include "removed.h"
 
 /* The batch could not be appended: takes back what can be, and owes the log the rest. */

@@ -14,7 +14,7 @@
 #include "fs/log/recovery.h"
 #include "fs/store/watermark.h"
 #include "fs/system/message.h"
-#include "fs/system/mount_id.h"
+#include "fs/system/proc/mount_id.h"
 #include "host.h"
 #include "takeover.h"
 

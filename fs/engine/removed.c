@@ -7,7 +7,7 @@
 #include "core/rules/hosts.h"
 #include "fs/store/contents.h"
 #include "fs/system/clock.h"
-#include "fs/system/wire.h"
+#include "fs/system/fuse/wire.h"
 
 /* The beginning of a copy. The contents follow. */
 struct copy_head {

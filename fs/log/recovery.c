@@ -16,7 +16,7 @@
 #include "fs/store/watermark.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
-#include "fs/system/mountinfo.h"
+#include "fs/system/proc/mountinfo.h"
 
 #define AHEAD_MS 2000               /* of the log before the clock: worth a word */
 #define TOKENS_PER_MS 1000          /* more than a mount can grant */

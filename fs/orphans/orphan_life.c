@@ -7,7 +7,7 @@
 
 #include "core/base/outcome.h"
 #include "fs/engine/host.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/process.h"
 
 /* This very process, with a reference to be put back; NULL: it is gone, or not to be seen. */
 static struct process *process_find(struct process_id id)

@@ -5,8 +5,8 @@
 #include <sys/inotify.h>
 #include <unistd.h>
 
-#include "fs/system/descriptors.h"
-#include "fs/system/inspect.h"
+#include "fs/system/proc/descriptors.h"
+#include "fs/system/proc/inspect.h"
 
 /* The data of an inspection that adds a watch. */
 struct watching {

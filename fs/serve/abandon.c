@@ -7,8 +7,8 @@
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/handle.h"
 #include "fs/files/plain/file_lock.h"
-#include "fs/system/fuse.h"
-#include "fs/system/wire.h"
+#include "fs/system/fuse/fuse.h"
+#include "fs/system/fuse/wire.h"
 #include "resent.h"
 
 static bool is_lost(const struct daemon *daemon, const struct resents *known, uint64_t unique)

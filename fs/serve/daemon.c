@@ -5,7 +5,7 @@
 #include "fs/engine/removed.h"
 #include "fs/supervisor/start/background.h"
 #include "fs/system/message.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/process.h"
 #include "fs/system/users.h"
 #include "fs/files/common/handle.h"
 #include "fs/files/locks/hold_file.h"

@@ -8,7 +8,7 @@
 #include "core/base/timer.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/request.h"
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 #include "session.h"
 
 void deferred_add(struct daemon *daemon, struct list *list, const struct wire *wire,

@@ -4,7 +4,7 @@
 #define FS_DEFERRED_H
 
 #include "core/base/list.h"
-#include "fs/system/wire.h"
+#include "fs/system/fuse/wire.h"
 
 struct daemon;
 

@@ -3,7 +3,7 @@
 #define FS_FILE_OPS_H
 
 #include "fs/files/common/daemon.h"
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 
 static inline struct daemon *daemon_of(fuse_req_t req)
 {

@@ -8,7 +8,7 @@
 
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/request.h"
-#include "fs/system/wire.h"
+#include "fs/system/fuse/wire.h"
 #include "names.h"
 #include "session.h"
 

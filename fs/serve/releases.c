@@ -4,7 +4,7 @@
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/request.h"
 #include "fs/files/locks/hold_file.h"
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 
 /* Returns true if the close of this file takes an outcome to a cluster's log. */
 static bool close_reports(const struct daemon *daemon, const struct carry_file *file)

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "fs/files/common/daemon.h"
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 #include "session.h"
 
 static int resent_compare(const void *a, const void *b)

@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "fs/system/wire.h"
+#include "fs/system/fuse/wire.h"
 
 struct daemon;
 

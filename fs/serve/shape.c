@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "fs/system/wire.h"
+#include "fs/system/fuse/wire.h"
 
 #define UNKNOWN UINT32_MAX /* an opcode that there is not */
 

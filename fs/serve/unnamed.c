@@ -6,7 +6,7 @@
 #include "deferred.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/plain/plain.h"
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 #include "fs/system/users.h"
 #include "settle.h"
 

@@ -14,9 +14,9 @@
 
 #include "core/base/word.h"
 #include "directory.h"
-#include "fs/system/fuser.h"
+#include "fs/system/proc/fuser.h"
 #include "fs/system/message.h"
-#include "fs/system/mountinfo.h"
+#include "fs/system/proc/mountinfo.h"
 #include "machine_mark.h"
 #include "state_file.h"
 

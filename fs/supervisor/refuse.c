@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "fs/carry/carry.h"
-#include "fs/system/wire.h"
+#include "fs/system/fuse/wire.h"
 #include "fs/supervisor/start/spawn.h"
 
 /* Replies EIO to a request. Returns false for a close. */

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "core/base/text.h"
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 #include "fs/system/message.h"
 
 /* In the place of the C library's: fs/ is compiled to call these. */

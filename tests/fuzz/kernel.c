@@ -8,7 +8,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 #include "fs/serve/session.h"
 #include "fuzz.h"
 

@@ -11,7 +11,7 @@
 #include "fs/files/common/handle.h"
 #include "fs/files/plain/plain.h"
 #include "fs/serve/loop.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/process.h"
 #include "fs/serve/revival.h"
 #include "fs/serve/session.h"
 #include "fuzz.h"

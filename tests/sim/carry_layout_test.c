@@ -11,7 +11,7 @@
 
 #include "fs/carry/carry.h"
 #include "fs/carry/inode.h"
-#include "fs/system/wire.h"
+#include "fs/system/fuse/wire.h"
 #include "tests/core/harness/check.h"
 
 /* Layout 7. Each table's offset is that of its entry 1, so the size of an entry counts too. */

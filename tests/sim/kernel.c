@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/uio.h>
 
-#include "fs/system/wire.h"
+#include "fs/system/fuse/wire.h"
 #include "judge.h"
 #include "life.h"
 #include "people.h"

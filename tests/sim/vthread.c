@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <unistd.h>
 
-#include "fs/system/inspect.h"
+#include "fs/system/proc/inspect.h"
 #include "story.h"
 #include "vcalls.h"
 #include "vdisk.h"

@@ -7,8 +7,8 @@
 #include "core/view/jobs.h"
 #include "daemon.h"
 #include "fs/system/clock.h"
-#include "fs/system/fuse.h"
-#include "fs/system/process.h"
+#include "fs/system/fuse/fuse.h"
+#include "fs/system/proc/process.h"
 
 struct view daemon_view(const struct daemon *daemon)
 {

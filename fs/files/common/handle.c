@@ -4,8 +4,8 @@
 #include <errno.h>
 
 #include "daemon.h"
-#include "fs/system/libfuse.h"
-#include "fs/system/wire.h"
+#include "fs/system/fuse/libfuse.h"
+#include "fs/system/fuse/wire.h"
 #include "sizes.h"
 
 void handle_init(struct handle *handle, const struct handle_type *type)

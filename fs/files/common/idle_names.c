@@ -8,7 +8,7 @@
 
 #include "daemon.h"
 #include "fs/system/clock.h"
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 
 #define NOTIFY_PRUNE 9 /* FUSE_NOTIFY_PRUNE of Linux 6.18 */
 #define VISITS 64      /* for one call, and so many more for each request: */

@@ -12,7 +12,7 @@
 #include "core/state/range.h"
 #include "daemon.h"
 #include "fs/system/clock.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/process.h"
 #include "rights.h"
 
 #define REFUSALS 256

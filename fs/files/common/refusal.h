@@ -5,7 +5,7 @@
 
 #include "core/view/obstacle.h"
 #include "fs/carry/inode.h"
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 
 #define SAID_MAX 160 /* the most bytes that are kept of the text of a refused write */
 /* How many processes are remembered of a request's sender: the process itself, its parent, and so on. */

@@ -4,7 +4,7 @@
 
 #include "core/state/event.h"
 #include "core/base/list.h"
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 
 struct daemon;
 

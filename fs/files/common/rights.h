@@ -5,7 +5,7 @@
 
 #include "core/state/declared.h"
 #include "daemon.h"
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 
 /* Checks whether the declarations let the sender of `req` take `names`. Sets who->barred if they do not, and who->group
  * if a Unix group had to be looked up. The engine needs both to refuse the request. */

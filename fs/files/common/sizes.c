@@ -2,7 +2,7 @@
 #include "sizes.h"
 
 #include "daemon.h"
-#include "fs/system/wire.h"
+#include "fs/system/fuse/wire.h"
 #include "handle.h"
 
 /* The inode of a text that is open, or NULL: status.json and metrics have none when the kernel still knows them from

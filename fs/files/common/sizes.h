@@ -11,7 +11,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 
 struct daemon;
 struct handle;

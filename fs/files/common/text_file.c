@@ -6,7 +6,7 @@
 
 #include "daemon.h"
 #include "errors.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/process.h"
 #include "fs/system/restart.h"
 #include "refusal.h"
 #include "sizes.h"

@@ -5,7 +5,7 @@
 
 #include "daemon.h"
 #include "fs/system/clock.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/process.h"
 #include "fs/system/users.h"
 
 uint32_t wait_enter(struct daemon *daemon)

@@ -4,7 +4,7 @@
 #define FS_WAIT_H
 
 #include "fs/carry/carry.h"
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 
 struct daemon;
 

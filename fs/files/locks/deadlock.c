@@ -7,8 +7,8 @@
 #include "core/rules/file_lock.h"
 #include "fs/files/common/daemon.h"
 #include "fs/system/clock.h"
-#include "fs/system/proc.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/proc.h"
+#include "fs/system/proc/process.h"
 #include "hold_file.h"
 
 #define LOOKS 16              /* at suspects, before the next requests get their turn */

@@ -6,7 +6,7 @@
 
 #include "core/rules/freeze.h"
 #include "fs/files/common/daemon.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/process.h"
 #include "fs/system/restart.h"
 #include "fs/system/users.h"
 #include "fs/files/common/handle.h"

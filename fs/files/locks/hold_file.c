@@ -10,9 +10,9 @@
 #include "core/rules/reason.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/lost/lost_hold.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/process.h"
 #include "fs/system/restart.h"
-#include "fs/system/wire.h"
+#include "fs/system/fuse/wire.h"
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/request.h"
 

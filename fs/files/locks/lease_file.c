@@ -14,7 +14,7 @@
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/sizes.h"
 #include "fs/files/common/text_file.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/process.h"
 #include "fs/system/restart.h"
 #include "hold_file.h"
 

@@ -2,8 +2,8 @@
 #include "lost_hold.h"
 
 #include "core/rules/slot.h"
-#include "fs/system/proc.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/proc.h"
+#include "fs/system/proc/process.h"
 #include "note_index.h"
 
 #define FILES_MAX 64  /* descriptors on the mount that a rival is searched for */

@@ -11,7 +11,7 @@
 #include "core/state/declared.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/errors.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/process.h"
 #include "fs/system/restart.h"
 #include "locking.h"
 #include "lost_lock.h"

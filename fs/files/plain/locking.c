@@ -10,7 +10,7 @@
 #include "fs/files/common/request.h"
 #include "fs/files/common/wait.h"
 #include "fs/files/lost/parking.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/process.h"
 #include "fs/system/restart.h"
 #include "lost_lock.h"
 #include "plain.h"

@@ -5,7 +5,7 @@
 #include "core/rules/hosts.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/lost/note_index.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/process.h"
 #include "plain.h"
 
 /* Visits the notes that may be those of a call's owner. */

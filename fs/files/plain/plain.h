@@ -9,7 +9,7 @@
 #include "core/rules/change.h"
 #include "core/state/node.h"
 #include "core/base/text.h"
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 #include "fs/files/common/handle.h"
 
 /* This bit is set in the inode number of each file in run/, files/ or declared/. The lowest INODE_TYPE bits are the

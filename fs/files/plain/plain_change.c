@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "fs/files/common/daemon.h"
-#include "fs/system/proc.h"
+#include "fs/system/proc/proc.h"
 #include "plain_request.h"
 #include "fs/files/common/refusal.h"
 

@@ -10,7 +10,7 @@
 
 #include "fs/engine/files.h"
 #include "fs/files/common/daemon.h"
-#include "fs/system/caller.h"
+#include "fs/system/proc/caller.h"
 #include "plain.h"
 
 #define MANY_FOLDERS UINT64_MAX /* for node::kept::planted */

@@ -7,7 +7,7 @@
 #include "file_lock.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/errors.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/process.h"
 
 const struct file_backend *plain_files(const struct daemon *daemon, const struct node *node)
 {

@@ -4,7 +4,7 @@
 #include "core/base/path.h"
 #include "fs/files/lost/lost_hold.h"
 #include "fs/files/lost/parking.h"
-#include "fs/system/process.h"
+#include "fs/system/proc/process.h"
 #include "fs/system/users.h"
 
 struct lost_list {

@@ -3,7 +3,7 @@
 #define FS_WHY_FILE_H
 
 #include "core/base/text.h"
-#include "fs/system/fuse.h"
+#include "fs/system/fuse/fuse.h"
 
 /* Writes the line of "why" for the process that reads the file with `req`. Writes nothing if refusal_find() has no
  * refusal for that process. */

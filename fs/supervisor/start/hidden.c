@@ -9,7 +9,7 @@
 
 #include "core/base/mount_advice.h"
 #include "fs/store/state_file.h"
-#include "fs/system/fuser.h"
+#include "fs/system/proc/fuser.h"
 #include "fs/system/message.h"
 
 /* Lists what is in the directory. */

@@ -13,8 +13,8 @@
 
 #include "core/base/mount_advice.h"
 #include "fs/store/state_file.h"
-#include "fs/system/fuse.h"
-#include "fs/system/libfuse.h"
+#include "fs/system/fuse/fuse.h"
+#include "fs/system/fuse/libfuse.h"
 #include "fs/system/message.h"
 
 #define FLAGS "-osubtype=loktfs,fsname=lokt,nosuid,nodev"

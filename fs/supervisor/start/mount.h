@@ -2,7 +2,7 @@
 #ifndef FS_MOUNT_H
 #define FS_MOUNT_H
 
-#include "fs/system/mountinfo.h"
+#include "fs/system/proc/mountinfo.h"
 #include "fs/options/options.h"
 
 /* Mounts, by root's right or fusermount3's. /dev/fuse's descriptor of the mount, which is `identity` (mountinfo.h) then,

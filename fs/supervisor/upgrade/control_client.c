@@ -14,8 +14,8 @@
 
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
-#include "fs/system/mountinfo.h"
-#include "fs/system/proc.h"
+#include "fs/system/proc/mountinfo.h"
+#include "fs/system/proc/proc.h"
 #include "fs/supervisor/start/spawn.h"
 
 #define CALL_S 5       /* in which a supervisor is found: it may just be replaced by another */

@@ -15,7 +15,7 @@
 #include "fs/store/state_file.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
-#include "fs/system/proc.h"
+#include "fs/system/proc/proc.h"
 #include "fs/supervisor/start/spawn.h"
 #include "upgrade_check.h"
 

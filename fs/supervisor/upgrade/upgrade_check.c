@@ -10,9 +10,9 @@
 #include "fs/engine/uplink/trial.h"
 #include "fs/log/recovery.h"
 #include "fs/system/clock.h"
-#include "fs/system/libfuse.h"
+#include "fs/system/fuse/libfuse.h"
 #include "fs/system/message.h"
-#include "fs/system/wire.h"
+#include "fs/system/fuse/wire.h"
 
 #define LULL_S 4 /* of TRY_S, for a moment in which nobody waits */
 

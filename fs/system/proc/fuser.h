@@ -5,7 +5,7 @@
 
 #include <stdint.h>
 
-#include "sample.h"
+#include "fs/system/sample.h"
 
 /* Describes the files whose users fuser_find() looks for. If only `device` is set, a process also counts if its mount
  * namespace has that file system. */

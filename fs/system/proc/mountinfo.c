@@ -15,7 +15,7 @@
 
 #include "core/base/mount_advice.h"
 #include "core/base/word.h"
-#include "message.h"
+#include "fs/system/message.h"
 #include "proc.h"
 
 static enum fusermount_power fusermount_examine(const char *path)

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "core/base/linux.h"
-#include "thread.h"
+#include "fs/system/thread.h"
 
 #define CHECK_NS 25000000 /* between two checks of an inspector that has no result yet */
 #define CHECKS 2          /* it is blocked if it sleeps at so many checks in a row */

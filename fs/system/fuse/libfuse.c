@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "fuse.h"
-#include "message.h"
+#include "fs/system/message.h"
 #include "wire.h"
 
 #define OPEN_NOFLUSH (1U << 5) /* FOPEN_NOFLUSH of Linux 5.16 */

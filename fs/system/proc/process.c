@@ -12,7 +12,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "clock.h"
+#include "fs/system/clock.h"
 #include "core/base/list.h"
 #include "core/base/tree.h"
 #include "inspect.h"
