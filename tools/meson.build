@@ -7,12 +7,12 @@ base_sources = files(
 base = declare_dependency(link_with: static_library('base', base_sources, dependencies: [core_base, cjson]),
   dependencies: [core_base, cjson], include_directories: include_directories('.'))
 lokt_sources = files(
-  'client/ancestor.c', 'client/boot.c', 'client/caller.c', 'client/children.c', 'client/cluster.c', 'client/declared.c',
-  'client/freeze.c', 'client/history.c', 'client/hold.c', 'client/holder.c', 'client/job_command.c', 'client/keeper.c',
-  'client/label.c', 'client/lease.c', 'client/mount.c', 'client/mounts.c', 'client/name.c', 'client/own_point.c',
-  'client/place.c', 'client/policy.c', 'client/records.c', 'client/stems.c',
-  'client/process.c', 'client/remount.c', 'client/request.c', 'client/rights.c', 'client/saved.c', 'client/seal.c', 'client/setup.c',
-  'client/target.c', 'client/timed_call.c', 'client/vacancy.c', 'client/view.c',
+  'client/proc/ancestor.c', 'client/setup/boot.c', 'client/mount/caller.c', 'client/proc/children.c', 'client/cluster.c', 'client/declared.c',
+  'client/freeze.c', 'client/log/history.c', 'client/hold.c', 'client/proc/holder.c', 'client/proc/job_command.c', 'client/proc/keeper.c',
+  'client/mount/label.c', 'client/lease.c', 'client/mount/mount.c', 'client/setup/mounts.c', 'client/mount/name.c', 'client/setup/own_point.c',
+  'client/proc/place.c', 'client/policy.c', 'client/records.c', 'client/stems.c',
+  'client/proc/process.c', 'client/setup/remount.c', 'client/mount/request.c', 'client/mount/rights.c', 'client/log/saved.c', 'client/log/seal.c', 'client/setup/setup.c',
+  'client/mount/target.c', 'client/mount/timed_call.c', 'client/vacancy.c', 'client/view.c',
   'commands/acquire.c', 'commands/audit.c', 'commands/exists.c', 'commands/freeze.c',
   'commands/guess.c', 'commands/hosts.c', 'commands/lock.c', 'commands/lokt.c', 'commands/name.c', 'commands/prime.c', 'commands/renew.c',
   'commands/overdue.c', 'commands/private.c', 'commands/reason.c', 'commands/requeue.c', 'commands/since.c',

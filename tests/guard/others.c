@@ -5,9 +5,9 @@
 
 #include "base/output.h"
 #include "client/cluster.h"
-#include "client/name.h"
-#include "client/process.h"
-#include "client/request.h"
+#include "client/mount/name.h"
+#include "client/proc/process.h"
+#include "client/mount/request.h"
 #include "commands/guard/child.h"
 #include "commands/guard/reenter.h"
 #include "commands/guard/report.h"

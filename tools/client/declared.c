@@ -11,10 +11,10 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/user.h"
-#include "mount.h"
-#include "process.h"
-#include "request.h"
-#include "rights.h"
+#include "client/mount/mount.h"
+#include "client/proc/process.h"
+#include "client/mount/request.h"
+#include "client/mount/rights.h"
 
 #define BLANKS " \t\r\n"
 

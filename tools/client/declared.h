@@ -9,7 +9,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "label.h"
+#include "client/mount/label.h"
 
 struct mount;
 struct request;

@@ -12,7 +12,7 @@
 #include "base/json.h"
 #include "core/base/spec.h"
 #include "hold.h"
-#include "mount.h"
+#include "client/mount/mount.h"
 
 int reason_write(const struct mount *mount, const char *name, int64_t ttl_ms, const char *reason)
 {

@@ -13,8 +13,8 @@
 #include "base/output.h"
 #include "core/base/scan.h"
 #include "core/base/word.h"
-#include "mount.h"
-#include "remount.h"
+#include "client/mount/mount.h"
+#include "client/setup/remount.h"
 
 #define JOBS_RULES 5 /* the first version of the cluster's rules that has jobs */
 #define ACKS_RULES 6 /* the first that has acknowledgements */

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "base/system.h"
-#include "mount.h"
+#include "client/mount/mount.h"
 
 #define SAVED_STDERR_BYTES 4096
 

@@ -13,7 +13,7 @@
 #include "base/moment.h"
 #include "base/system.h"
 #include "core/base/ioctls.h"
-#include "mount.h"
+#include "client/mount/mount.h"
 
 #define NAP_MS 20
 #define AWAIT_MS 2000  /* the daemon's second, with a margin */

@@ -5,7 +5,7 @@
 #include "cluster.h"
 #include "freeze.h"
 #include "hold.h"
-#include "keeper.h"
+#include "client/proc/keeper.h"
 
 struct party party_of(const cJSON *item)
 {

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/output.h"
-#include "client/name.h"
-#include "client/target.h"
+#include "client/mount/name.h"
+#include "client/mount/target.h"
 #include "core/base/word.h"
 #include "guard/flags.h"
 

@@ -7,7 +7,7 @@
 #include "client/cluster.h"
 #include "base/duration.h"
 #include "base/json.h"
-#include "client/mount.h"
+#include "client/mount/mount.h"
 #include "base/output.h"
 #include "explain/refusal.h"
 #include "base/table.h"

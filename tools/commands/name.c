@@ -6,7 +6,7 @@
 
 #include "base/args.h"
 #include "base/output.h"
-#include "client/name.h"
+#include "client/mount/name.h"
 
 /* A single argument is the text even if it begins with a dash, so that "$BRANCH" needs no `--`. */
 int name_main(int argc, char **argv)

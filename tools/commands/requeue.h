@@ -8,7 +8,7 @@
 #include <stdint.h>
 
 #include "base/interrupter.h"
-#include "client/history.h"
+#include "client/log/history.h"
 
 struct mount;
 struct request;

@@ -11,8 +11,8 @@
 #include "base/prose.h"
 #include "base/str.h"
 #include "client/freeze.h"
-#include "client/job_command.h"
-#include "client/place.h"
+#include "client/proc/job_command.h"
+#include "client/proc/place.h"
 #include "explain/refusal.h"
 
 enum lock_column {

@@ -13,11 +13,11 @@
 
 #include "base/json.h"
 #include "base/lines.h"
-#include "client/mount.h"
+#include "client/mount/mount.h"
 #include "base/output.h"
 #include "explain/refusal.h"
-#include "client/saved.h"
-#include "client/seal.h"
+#include "client/log/saved.h"
+#include "client/log/seal.h"
 #include "core/base/text.h"
 
 /* A log while it is read. */

@@ -9,7 +9,7 @@
 #include "base/prose.h"
 #include "client/cluster.h"
 #include "client/freeze.h"
-#include "client/mount.h"
+#include "client/mount/mount.h"
 #include "client/policy.h"
 #include "client/records.h"
 #include "core/base/word.h"

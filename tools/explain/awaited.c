@@ -4,9 +4,9 @@
 #include <stdio.h>
 
 #include "base/json.h"
-#include "client/keeper.h"
-#include "client/mount.h"
-#include "client/process.h"
+#include "client/proc/keeper.h"
+#include "client/mount/mount.h"
+#include "client/proc/process.h"
 
 static bool has_waiter_below(const cJSON *lock, int64_t guard)
 {

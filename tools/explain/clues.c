@@ -12,10 +12,10 @@
 #include <unistd.h>
 
 #include "client/cluster.h"
-#include "client/holder.h"
+#include "client/proc/holder.h"
 #include "base/json.h"
-#include "client/process.h"
-#include "client/target.h"
+#include "client/proc/process.h"
+#include "client/mount/target.h"
 
 #define DIGITS "0123456789"
 #define PID_LIMIT 4194304     /* see pid_max in proc(5) */

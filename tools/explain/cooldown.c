@@ -8,8 +8,8 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "base/str.h"
-#include "client/mount.h"
-#include "client/request.h"
+#include "client/mount/mount.h"
+#include "client/mount/request.h"
 #include "party.h"
 
 #define NEXT_RUN "next_run_ms"

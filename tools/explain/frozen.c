@@ -5,7 +5,7 @@
 
 #include "base/duration.h"
 #include "base/str.h"
-#include "client/label.h"
+#include "client/mount/label.h"
 #include "client/view.h"
 #include "core/base/spec.h"
 #include "core/base/word.h"

@@ -8,7 +8,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/processes.h"
-#include "client/process.h"
+#include "client/proc/process.h"
 
 static bool pids_have(const cJSON *pids, int64_t pid)
 {

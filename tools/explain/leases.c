@@ -8,11 +8,11 @@
 #include "base/output.h"
 #include "base/spelling.h"
 #include "base/str.h"
-#include "client/caller.h"
+#include "client/mount/caller.h"
 #include "client/cluster.h"
 #include "client/lease.h"
-#include "client/mount.h"
-#include "client/name.h"
+#include "client/mount/mount.h"
+#include "client/mount/name.h"
 #include "refusal.h"
 
 cJSON *leases_status(const struct mount *mount, const char *names)

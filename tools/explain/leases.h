@@ -3,7 +3,7 @@
 #ifndef TOOLS_LEASES_H
 #define TOOLS_LEASES_H
 
-#include "client/label.h"
+#include "client/mount/label.h"
 #include "obstacle.h"
 
 struct lease;
@@ -22,7 +22,7 @@ bool status_is_pool(const cJSON *status);
 const char *foreign_text(const struct mount *mount, const cJSON *status, const char *deed);
 
 /* Looks up the exact owner label under which the caller's lease on `names` is stored. This is needed because 0.4.0 spelt
- * some labels differently (see client/label.h). If `label` is such a label and the lease exists, copies the stored label to
+ * some labels differently (see client/mount/label.h). If `label` is such a label and the lease exists, copies the stored label to
  * `out` and returns true. `out` may be the same buffer as `label`. */
 bool lease_respell(
 	char out[LABEL_ROOM], const struct mount *mount, const char *names, const char *label);

@@ -9,14 +9,14 @@
 #include <string.h>
 
 #include "client/cluster.h"
-#include "client/holder.h"
+#include "client/proc/holder.h"
 #include "base/duration.h"
 #include "base/json.h"
 #include "base/prose.h"
-#include "client/keeper.h"
+#include "client/proc/keeper.h"
 #include "base/moment.h"
-#include "client/process.h"
-#include "client/target.h"
+#include "client/proc/process.h"
+#include "client/mount/target.h"
 #include "base/user.h"
 
 #define MINUTE_MS 60000

@@ -14,8 +14,8 @@
 #include "base/output.h"
 #include "base/str.h"
 #include "client/freeze.h"
-#include "client/mount.h"
-#include "client/name.h"
+#include "client/mount/mount.h"
+#include "client/mount/name.h"
 #include "client/records.h"
 #include "core/base/word.h"
 

@@ -9,7 +9,7 @@
 #include "base/prose.h"
 #include "base/str.h"
 #include "client/freeze.h"
-#include "client/request.h"
+#include "client/mount/request.h"
 #include "cooldown.h"
 #include "ranges.h"
 

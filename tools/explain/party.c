@@ -9,7 +9,7 @@
 #include "base/output.h"
 #include "base/str.h"
 #include "client/hold.h"
-#include "client/label.h"
+#include "client/mount/label.h"
 #include "ranges.h"
 
 const char *who_text(const struct party *party)

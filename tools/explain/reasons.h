@@ -6,8 +6,8 @@
 
 #include <cjson/cJSON.h>
 
-#include "client/caller.h"
-#include "client/rights.h"
+#include "client/mount/caller.h"
+#include "client/mount/rights.h"
 #include "core/base/spec.h"
 #include "lockfile.h"
 

@@ -10,9 +10,9 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/processes.h"
-#include "client/children.h"
-#include "client/holder.h"
-#include "client/process.h"
+#include "client/proc/children.h"
+#include "client/proc/holder.h"
+#include "client/proc/process.h"
 
 #define NAMED 3
 

@@ -6,13 +6,13 @@
 
 #include "client/cluster.h"
 #include "base/json.h"
-#include "client/caller.h"
-#include "client/holder.h"
-#include "client/mount.h"
+#include "client/mount/caller.h"
+#include "client/proc/holder.h"
+#include "client/mount/mount.h"
 #include "base/output.h"
-#include "client/process.h"
+#include "client/proc/process.h"
 #include "refusal.h"
-#include "client/request.h"
+#include "client/mount/request.h"
 
 /* Takes the waiter itself, and all behind it, out of a queue: they are not in its way. */
 static void queue_cut(cJSON *status, pid_t waiter)

@@ -8,7 +8,7 @@
 #include <sys/types.h>
 
 #include "mosaic/hosts.h"
-#include "client/seal.h"
+#include "client/log/seal.h"
 
 struct mosaic;
 

@@ -17,7 +17,7 @@
 #include "mosaic/plan.h"
 #include "mosaic/play.h"
 #include "mosaic/verify.h"
-#include "client/name.h"
+#include "client/mount/name.h"
 #include "base/output.h"
 
 #define FREEZE_MS 10000

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "client/mount.h"
+#include "client/mount/mount.h"
 
 #define HOSTS_MAX 9
 /* The size of a buffer for a host's name, a host's state or a cluster's id. */

@@ -15,8 +15,8 @@
 #include <unistd.h>
 
 #include "base/json.h"
-#include "client/mount.h"
-#include "client/mounts.h"
+#include "client/mount/mount.h"
+#include "client/setup/mounts.h"
 #include "base/output.h"
 #include "base/system.h"
 

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/duration.h"
-#include "client/mount.h"
+#include "client/mount/mount.h"
 
 #define RETRY_MS 250
 

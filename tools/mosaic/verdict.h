@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "client/seal.h"
+#include "client/log/seal.h"
 
 /* What has to hold, in the order in which it is reported. */
 enum invariant {

@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "base/lines.h"
-#include "client/saved.h"
+#include "client/log/saved.h"
 #include "mosaic/colour.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/paint/ledger.h"

@@ -8,7 +8,7 @@
 #include <sys/types.h>
 
 #include "base/duration.h"
-#include "client/label.h"
+#include "client/mount/label.h"
 #include "base/moment.h"
 #include "mosaic/hosts.h"
 #include "mosaic/tail.h"

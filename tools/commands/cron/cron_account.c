@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "base/str.h"
-#include "client/timed_call.h"
+#include "client/mount/timed_call.h"
 #include "crontab.h"
 #include "objections.h"
 

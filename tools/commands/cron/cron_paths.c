@@ -9,8 +9,8 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/str.h"
-#include "client/boot.h"
-#include "client/mount.h"
+#include "client/setup/boot.h"
+#include "client/mount/mount.h"
 #include "crontab.h"
 #include "expression.h"
 

@@ -17,7 +17,7 @@
 #include "base/str.h"
 #include "client/declared.h"
 #include "client/freeze.h"
-#include "client/mount.h"
+#include "client/mount/mount.h"
 #include "client/view.h"
 
 int declared_load(struct declared_file *file, int dir, const cJSON *json)

@@ -4,7 +4,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "client/freeze.h"
-#include "client/mount.h"
+#include "client/mount/mount.h"
 #include "explain/party.h"
 #include "report.h"
 

@@ -14,11 +14,11 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "base/processes.h"
-#include "client/mounts.h"
-#include "client/process.h"
+#include "client/setup/mounts.h"
+#include "client/proc/process.h"
 #include "base/spelling.h"
-#include "client/timed_call.h"
-#include "client/remount.h"
+#include "client/mount/timed_call.h"
+#include "client/setup/remount.h"
 
 #define BUILD LOKT_VERSION " (" LOKT_COMMIT ")" /* of this lokt */
 #define BUILD_TEXT 96                           /* bytes for such a text */

@@ -9,8 +9,8 @@
 
 #include <cjson/cJSON.h>
 
-#include "client/mount.h"
-#include "client/remount.h"
+#include "client/mount/mount.h"
+#include "client/setup/remount.h"
 
 enum level { LEVEL_OK, LEVEL_NOTE, LEVEL_WARN, LEVEL_FAIL, LEVELS };
 

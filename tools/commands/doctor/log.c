@@ -16,8 +16,8 @@
 #include "base/json.h"
 #include "base/lines.h"
 #include "base/moment.h"
-#include "client/seal.h"
-#include "client/timed_call.h"
+#include "client/log/seal.h"
+#include "client/mount/timed_call.h"
 #include "probe.h"
 
 #define LATE_MS 2000 /* how far the log may be ahead of the clock */

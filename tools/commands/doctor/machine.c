@@ -15,7 +15,7 @@
 
 #include "base/json.h"
 #include "base/system.h"
-#include "client/mounts.h"
+#include "client/setup/mounts.h"
 #include "core/base/mount_advice.h"
 
 #define FUSE_SETTINGS "/proc/sys/fs/fuse/"

@@ -9,15 +9,15 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "base/system.h"
-#include "client/boot.h"
-#include "client/mounts.h"
+#include "client/setup/boot.h"
+#include "client/setup/mounts.h"
 #include "base/output.h"
-#include "client/own_point.h"
-#include "client/process.h"
+#include "client/setup/own_point.h"
+#include "client/proc/process.h"
 #include "client/records.h"
-#include "client/remount.h"
-#include "client/setup.h"
-#include "client/timed_call.h"
+#include "client/setup/remount.h"
+#include "client/setup/setup.h"
+#include "client/mount/timed_call.h"
 
 #define SLOW_MS 250
 

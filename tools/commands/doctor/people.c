@@ -9,9 +9,9 @@
 
 #include "explain/heirs.h"
 #include "client/freeze.h"
-#include "client/holder.h"
+#include "client/proc/holder.h"
 #include "base/json.h"
-#include "client/keeper.h"
+#include "client/proc/keeper.h"
 #include "base/output.h"
 #include "explain/refusal.h"
 #include "base/spelling.h"

@@ -3,7 +3,7 @@
 
 #include <sys/prctl.h>
 
-#include "client/timed_call.h"
+#include "client/mount/timed_call.h"
 
 struct probe {
 	char *(*act)(const void *data);

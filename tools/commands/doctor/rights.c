@@ -1,5 +1,5 @@
 /* What the caller may do, and how the daemon sees it. */
-#include "client/rights.h"
+#include "client/mount/rights.h"
 #include "doctor.h"
 
 #include <pwd.h>
@@ -7,8 +7,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "client/caller.h"
-#include "client/mounts.h"
+#include "client/mount/caller.h"
+#include "client/setup/mounts.h"
 
 /* Names of processes mean the same to both of us only in one pid namespace. */
 static void namespace_check(struct doctor *doctor)

@@ -5,9 +5,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "client/label.h"
-#include "client/mount.h"
-#include "client/request.h"
+#include "client/mount/label.h"
+#include "client/mount/mount.h"
+#include "client/mount/request.h"
 #include "duty.h"
 
 /* The parsed command line of `lokt guard`, and the mount that it uses. */

@@ -12,8 +12,8 @@
 #include <unistd.h>
 
 #include "base/duration.h"
-#include "client/process.h"
-#include "client/timed_call.h"
+#include "client/proc/process.h"
+#include "client/mount/timed_call.h"
 
 /* Returns the children of the caller that belong to the job, zombies too. */
 static struct family job_roots(const struct job *job)

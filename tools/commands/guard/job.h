@@ -8,7 +8,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "client/children.h"
+#include "client/proc/children.h"
 
 struct job {
 	pid_t command; /* the pid of guard's command, or 0 once it has ended */

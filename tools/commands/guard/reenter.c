@@ -12,12 +12,12 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/system.h"
-#include "client/ancestor.h"
-#include "client/caller.h"
+#include "client/proc/ancestor.h"
+#include "client/mount/caller.h"
 #include "client/cluster.h"
-#include "client/name.h"
-#include "client/process.h"
-#include "client/request.h"
+#include "client/mount/name.h"
+#include "client/proc/process.h"
+#include "client/mount/request.h"
 
 #define LOOK_MS 100 /* between two looks at a mount in an outage */
 

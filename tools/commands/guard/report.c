@@ -8,12 +8,12 @@
 
 #include "client/cluster.h"
 #include "base/duration.h"
-#include "client/history.h"
+#include "client/log/history.h"
 #include "base/json.h"
 #include "base/output.h"
-#include "client/name.h"
-#include "client/process.h"
-#include "client/request.h"
+#include "client/mount/name.h"
+#include "client/proc/process.h"
+#include "client/mount/request.h"
 #include "base/user.h"
 
 #define EXPIRED "not renewed within"

@@ -11,7 +11,7 @@
 #include "base/args.h"
 #include "base/duration.h"
 #include "base/output.h"
-#include "client/name.h"
+#include "client/mount/name.h"
 #include "core/base/duration.h"
 #include "core/base/err.h"
 #include "flags.h"

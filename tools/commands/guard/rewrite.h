@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 
-#include "client/target.h"
+#include "client/mount/target.h"
 #include "core/base/word.h"
 
 struct args;

@@ -6,7 +6,7 @@
 
 #include "base/duration.h"
 #include "base/output.h"
-#include "client/timed_call.h"
+#include "client/mount/timed_call.h"
 #include "core/base/outcome.h"
 
 #define AGAIN_MS 100  /* between two rounds of SIGKILL */

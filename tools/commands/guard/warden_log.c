@@ -8,7 +8,7 @@
 #include <time.h>
 
 #include "base/output.h"
-#include "client/timed_call.h"
+#include "client/mount/timed_call.h"
 #include "report.h"
 
 struct message {

@@ -12,9 +12,9 @@
 
 #include "base/duration.h"
 #include "base/output.h"
-#include "client/process.h"
-#include "client/request.h"
-#include "client/timed_call.h"
+#include "client/proc/process.h"
+#include "client/mount/request.h"
+#include "client/mount/timed_call.h"
 #include "courier.h"
 #include "early.h"
 #include "reenter.h"

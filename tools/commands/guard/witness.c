@@ -16,7 +16,7 @@
 
 #include "base/duration.h"
 #include "base/sibling.h"
-#include "client/process.h"
+#include "client/proc/process.h"
 
 #define LATE_MS 100 /* how long after another process the witness may get a signal */
 #define NEAR_MS 200 /* signals of different senders count as one within this time */

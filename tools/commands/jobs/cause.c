@@ -8,7 +8,7 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "clauses.h"
-#include "client/holder.h"
+#include "client/proc/holder.h"
 #include "client/records.h"
 
 #define WEEKDAY_MS (6LL * 24 * 3600 * 1000) /* a weekday names one day within this time */

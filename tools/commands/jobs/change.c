@@ -13,9 +13,9 @@
 #include "client/cluster.h"
 #include "client/declared.h"
 #include "client/saved_stderr.h"
-#include "client/mount.h"
+#include "client/mount/mount.h"
 #include "client/records.h"
-#include "client/timed_call.h"
+#include "client/mount/timed_call.h"
 #include "explain/refusal.h"
 
 /* Returns false after a message if the mount keeps no records, or does not know them now. */

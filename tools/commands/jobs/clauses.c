@@ -6,8 +6,8 @@
 
 #include "base/duration.h"
 #include "base/json.h"
-#include "client/holder.h"
-#include "client/label.h"
+#include "client/proc/holder.h"
+#include "client/mount/label.h"
 #include "client/records.h"
 #include "explain/event.h"
 

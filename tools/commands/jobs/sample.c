@@ -12,9 +12,9 @@
 #include "base/lines.h"
 #include "base/output.h"
 #include "client/cluster.h"
-#include "client/mount.h"
+#include "client/mount/mount.h"
 #include "client/records.h"
-#include "client/timed_call.h"
+#include "client/mount/timed_call.h"
 #include "explain/refusal.h"
 
 #define PATIENCE_MS (2 * TIMED_CALL_MS) /* cluster_confirm() alone may take half of it */

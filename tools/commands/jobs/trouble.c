@@ -7,7 +7,7 @@
 #include "base/str.h"
 #include "base/user.h"
 #include "cause.h"
-#include "client/caller.h"
+#include "client/mount/caller.h"
 #include "client/records.h"
 #include "core/base/word.h"
 #include "explain/advice.h"

@@ -12,11 +12,11 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/system.h"
-#include "client/mount.h"
-#include "client/mounts.h"
-#include "client/own_point.h"
-#include "client/remount.h"
-#include "client/setup.h"
+#include "client/mount/mount.h"
+#include "client/setup/mounts.h"
+#include "client/setup/own_point.h"
+#include "client/setup/remount.h"
+#include "client/setup/setup.h"
 
 #define NOT_NOTED 3 /* see --options in loktfs(8) */
 

@@ -10,9 +10,9 @@
 #include "base/output.h"
 #include "base/spelling.h"
 #include "base/system.h"
-#include "client/mounts.h"
-#include "client/own_point.h"
-#include "client/setup.h"
+#include "client/setup/mounts.h"
+#include "client/setup/own_point.h"
+#include "client/setup/setup.h"
 #include "ctrl_c.h"
 #include "unit_progress.h"
 

@@ -11,7 +11,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/system.h"
-#include "client/setup.h"
+#include "client/setup/setup.h"
 #include "core/base/mount_advice.h"
 #include "ctrl_c.h"
 #include "unit_file.h"

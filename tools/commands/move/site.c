@@ -12,7 +12,7 @@
 #include "client/cluster.h"
 #include "client/hold.h"
 #include "client/records.h"
-#include "client/remount.h"
+#include "client/setup/remount.h"
 #include "client/vacancy.h"
 #include "core/base/word.h"
 

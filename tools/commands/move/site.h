@@ -3,7 +3,7 @@
 #define TOOLS_SITE_H
 
 #include "archive.h"
-#include "client/mount.h"
+#include "client/mount/mount.h"
 
 struct site {
 	struct mount mount;

@@ -10,7 +10,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "cell.h"
-#include "client/label.h"
+#include "client/mount/label.h"
 #include "client/records.h"
 #include "core/base/outcome.h"
 #include "report.h"

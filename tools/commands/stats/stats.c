@@ -13,7 +13,7 @@
 #include "base/output.h"
 #include "base/prose.h"
 #include "client/cluster.h"
-#include "client/name.h"
+#include "client/mount/name.h"
 #include "commands/since.h"
 #include "explain/refusal.h"
 #include "report.h"

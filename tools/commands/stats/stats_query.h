@@ -6,7 +6,7 @@
 #ifndef TOOLS_STATS_QUERY_H
 #define TOOLS_STATS_QUERY_H
 
-#include "client/target.h"
+#include "client/mount/target.h"
 #include "present.h"
 #include "recent_runs.h"
 #include "tally.h"

@@ -12,7 +12,7 @@
 #include "base/statusline.h"
 #include "cell.h"
 #include "client/freeze.h"
-#include "client/label.h"
+#include "client/mount/label.h"
 #include "report.h"
 
 #define LABEL_TEXT 640

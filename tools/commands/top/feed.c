@@ -9,9 +9,9 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "client/mount.h"
+#include "client/mount/mount.h"
 #include "source.h"
-#include "client/timed_call.h"
+#include "client/mount/timed_call.h"
 
 /* Two pipes: the ends that are ours are non-blocking, and so is that of the process for reading. */
 static int pipes_open(int news[2], int asks[2])

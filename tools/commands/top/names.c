@@ -5,11 +5,11 @@
 #include <stdio.h>
 
 #include "base/str.h"
-#include "client/holder.h"
+#include "client/proc/holder.h"
 #include "base/duration.h"
 #include "base/json.h"
-#include "client/job_command.h"
-#include "client/place.h"
+#include "client/proc/job_command.h"
+#include "client/proc/place.h"
 #include "base/output.h"
 #include "explain/refusal.h"
 

@@ -8,8 +8,8 @@
 
 #include "base/duration.h"
 #include "base/json.h"
-#include "client/keeper.h"
-#include "client/mount.h"
+#include "client/proc/keeper.h"
+#include "client/mount/mount.h"
 #include "base/output.h"
 #include "explain/cooldown.h"
 #include "top.h"

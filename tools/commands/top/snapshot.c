@@ -5,7 +5,7 @@
 #include "client/freeze.h"
 #include "client/cluster.h"
 #include "base/json.h"
-#include "client/mount.h"
+#include "client/mount/mount.h"
 #include "client/records.h"
 #include "commands/jobs/words.h"
 #include "base/output.h"

@@ -19,7 +19,7 @@
 #include "client/hold.h"
 #include "base/json.h"
 #include "base/lines.h"
-#include "client/mount.h"
+#include "client/mount/mount.h"
 #include "feed.h"
 
 #define REST_MS 250        /* between two looks while something changes */

@@ -13,10 +13,10 @@
 #include "base/terminal.h"
 #include "base/args.h"
 #include "base/duration.h"
-#include "client/mount.h"
+#include "client/mount/mount.h"
 #include "base/output.h"
 #include "explain/refusal.h"
-#include "client/target.h"
+#include "client/mount/target.h"
 #include "screen.h"
 #include "top.h"
 

@@ -12,7 +12,7 @@
 #include "base/lines.h"
 #include "base/moment.h"
 #include "base/output.h"
-#include "client/saved.h"
+#include "client/log/saved.h"
 
 #define HOST_KEY ",\"host\":\""
 #define TAIL 2048 /* bytes from the end in which a whole last line must be */

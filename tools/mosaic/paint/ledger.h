@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "client/seal.h"
+#include "client/log/seal.h"
 
 /* Where the ledger ends. */
 struct ledger_end {

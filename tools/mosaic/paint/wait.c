@@ -9,7 +9,7 @@
 #include "mosaic/paint/wake.h"
 #include "mosaic/paint/worker.h"
 #include "mosaic/reports.h"
-#include "client/request.h"
+#include "client/mount/request.h"
 
 /* Opens once, and goes on waiting after every bell. */
 static int wait_once(

@@ -9,7 +9,7 @@
 #include "base/moment.h"
 #include "base/output.h"
 #include "base/str.h"
-#include "client/label.h"
+#include "client/mount/label.h"
 #include "commands/jobs/words.h"
 #include "commands/stats/cell.h"
 #include "ticks.h"

@@ -14,9 +14,9 @@
 #include "cards.h"
 #include "chart.h"
 #include "client/declared.h"
-#include "client/mount.h"
+#include "client/mount/mount.h"
 #include "client/records.h"
-#include "client/timed_call.h"
+#include "client/mount/timed_call.h"
 #include "explain/frozen.h"
 
 #define DAY_MS (24LL * 3600 * 1000)

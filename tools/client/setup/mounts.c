@@ -11,7 +11,7 @@
 #include <sys/statfs.h>
 #include <unistd.h>
 
-#include "process.h"
+#include "client/proc/process.h"
 #include "setup.h"
 
 #define FUSE_MAGIC 0x65735546 /* of statfs(2); older kernel headers lack it */

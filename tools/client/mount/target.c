@@ -13,7 +13,7 @@
 #include "core/base/mount_advice.h"
 #include "core/base/path.h"
 #include "base/json.h"
-#include "mounts.h"
+#include "client/setup/mounts.h"
 #include "name.h"
 #include "base/output.h"
 

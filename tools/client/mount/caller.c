@@ -9,7 +9,7 @@
 #include "base/json.h"
 #include "label.h"
 #include "mount.h"
-#include "mounts.h"
+#include "client/setup/mounts.h"
 
 /* Returns the number of a user outside this user namespace. */
 static int64_t uid_outside(int64_t uid)

@@ -14,7 +14,7 @@
 #include "base/system.h"
 #include "mounts.h"
 #include "own_point.h"
-#include "process.h"
+#include "client/proc/process.h"
 #include "setup.h"
 
 #define ANSWER 128 /* room for the output of systemctl */

@@ -13,7 +13,7 @@
 #include "base/json.h"
 #include "base/lines.h"
 #include "base/moment.h"
-#include "mount.h"
+#include "client/mount/mount.h"
 
 #define HISTORY_REACH (1L << 20)
 

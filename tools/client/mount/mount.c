@@ -16,11 +16,11 @@
 #include "base/system.h"
 #include "core/base/idle.h"
 #include "core/base/ioctls.h"
-#include "keeper.h"
-#include "mounts.h"
+#include "client/proc/keeper.h"
+#include "client/setup/mounts.h"
 #include "base/output.h"
-#include "own_point.h"
-#include "remount.h"
+#include "client/setup/own_point.h"
+#include "client/setup/remount.h"
 #include "base/spelling.h"
 
 #define ROOT_INODE 1
