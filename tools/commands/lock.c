@@ -8,7 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "acquire.h"
+#include "commands/acquire/acquire.h"
 #include "base/args.h"
 #include "base/duration.h"
 #include "base/str.h"
@@ -30,9 +30,9 @@
 #include "client/mount/request.h"
 #include "client/mount/target.h"
 #include "guard/flags.h"
-#include "overdue.h"
-#include "reason.h"
-#include "requeue.h"
+#include "commands/acquire/overdue.h"
+#include "commands/acquire/reason.h"
+#include "commands/acquire/requeue.h"
 
 /* A hold that only stands in the queue for a lease: over soon, should this process be stopped. */
 #define QUEUE_TTL_MS 5000

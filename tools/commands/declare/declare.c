@@ -18,7 +18,7 @@
 #include "client/setup/mounts.h"
 #include "client/records.h"
 #include "client/vacancy.h"
-#include "commands/overdue.h"
+#include "commands/acquire/overdue.h"
 #include "core/base/explain.h"
 #include "core/base/text.h"
 #include "file.h"

@@ -9,10 +9,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "commands/acquire.h"
-#include "commands/overdue.h"
-#include "commands/reason.h"
-#include "commands/requeue.h"
+#include "commands/acquire/acquire.h"
+#include "commands/acquire/overdue.h"
+#include "commands/acquire/reason.h"
+#include "commands/acquire/requeue.h"
 #include "core/base/spec.h"
 #include "base/duration.h"
 #include "child.h"

@@ -17,7 +17,7 @@
 #include "client/freeze.h"
 #include "client/mount/name.h"
 #include "client/records.h"
-#include "commands/since.h"
+#include "commands/audit/since.h"
 #include "core/base/spec.h"
 #include "explain/frozen.h"
 #include "explain/near.h"

@@ -13,7 +13,7 @@
 #include "client/mount/label.h"
 #include "client/mount/name.h"
 #include "client/records.h"
-#include "commands/since.h"
+#include "commands/audit/since.h"
 #include "core/base/outcome.h"
 #include "explain/near.h"
 #include "explain/refusal.h"

@@ -14,7 +14,7 @@
 #include "base/prose.h"
 #include "client/cluster.h"
 #include "client/mount/name.h"
-#include "commands/since.h"
+#include "commands/audit/since.h"
 #include "explain/refusal.h"
 #include "report.h"
 
