@@ -50,9 +50,9 @@ lokt_sources = files(
   'commands/top/feed.c', 'commands/top/grid.c', 'commands/top/keys.c', 'commands/top/names.c', 'commands/top/news.c',
   'commands/top/page.c', 'commands/top/recent.c', 'commands/top/rows.c', 'commands/top/screen.c',
   'commands/top/snapshot.c', 'commands/top/source.c', 'commands/top/top.c', 'commands/top/trouble_pane.c',
-  'explain/advice.c', 'explain/advice_print.c', 'explain/clues.c', 'explain/cooldown.c', 'explain/event.c', 'explain/heirs.c', 'explain/leases.c', 'explain/lockfile.c', 'explain/near.c',
-  'explain/awaited.c', 'explain/declaration.c', 'explain/frozen.c', 'explain/obstacle.c', 'explain/party.c', 'explain/ranges.c', 'explain/spared.c',
-  'explain/reasons.c', 'explain/refusal.c', 'explain/victims.c', 'explain/waiting.c',
+  'explain/why/advice.c', 'explain/why/advice_print.c', 'explain/why/clues.c', 'explain/cooldown.c', 'explain/event.c', 'explain/why/heirs.c', 'explain/leases.c', 'explain/why/lockfile.c', 'explain/near.c',
+  'explain/why/awaited.c', 'explain/declaration.c', 'explain/frozen.c', 'explain/obstacle.c', 'explain/party.c', 'explain/ranges.c', 'explain/spared.c',
+  'explain/why/reasons.c', 'explain/refusal.c', 'explain/why/victims.c', 'explain/waiting.c',
 )
 # The page of lokt jobs --html is part of the program. Meson itself needs Python.
 lokt_sources += custom_target('page_parts.c', output: 'page_parts.c', command: [find_program('python3'), '@INPUT@', '@OUTPUT@'],

@@ -23,7 +23,7 @@
 #include "core/base/text.h"
 #include "explain/leases.h"
 #include "explain/refusal.h"
-#include "explain/victims.h"
+#include "explain/why/victims.h"
 #include "client/mount/target.h"
 #include "client/vacancy.h"
 

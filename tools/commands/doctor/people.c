@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "explain/heirs.h"
+#include "explain/why/heirs.h"
 #include "client/freeze.h"
 #include "client/proc/holder.h"
 #include "base/json.h"

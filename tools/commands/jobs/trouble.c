@@ -10,8 +10,8 @@
 #include "client/mount/caller.h"
 #include "client/records.h"
 #include "core/base/word.h"
-#include "explain/advice.h"
-#include "explain/reasons.h"
+#include "explain/why/advice.h"
+#include "explain/why/reasons.h"
 #include "words.h"
 
 struct search {

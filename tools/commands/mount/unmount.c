@@ -27,7 +27,7 @@
 #include "client/mount/target.h"
 #include "client/vacancy.h"
 #include "explain/obstacle.h"
-#include "explain/reasons.h"
+#include "explain/why/reasons.h"
 #include "explain/refusal.h"
 #include "launch.h"
 #include "own_unit.h"

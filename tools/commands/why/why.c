@@ -11,7 +11,7 @@
 
 #include "client/freeze.h"
 #include "core/base/err.h"
-#include "explain/advice.h"
+#include "explain/why/advice.h"
 #include "base/args.h"
 #include "client/cluster.h"
 #include "base/json.h"
@@ -20,7 +20,7 @@
 #include "base/output.h"
 #include "base/prose.h"
 #include "explain/near.h"
-#include "explain/reasons.h"
+#include "explain/why/reasons.h"
 #include "explain/refusal.h"
 #include "client/mount/target.h"
 #include "client/vacancy.h"

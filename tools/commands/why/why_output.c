@@ -22,7 +22,7 @@
 #include "client/setup/setup.h"
 #include "client/mount/timed_call.h"
 #include "core/base/word.h"
-#include "explain/reasons.h"
+#include "explain/why/reasons.h"
 
 #define LABEL "  output  "
 #define INDENT "          "

@@ -13,9 +13,9 @@
 #include "client/policy.h"
 #include "client/records.h"
 #include "core/base/word.h"
-#include "explain/advice.h"
+#include "explain/why/advice.h"
 #include "explain/declaration.h"
-#include "explain/reasons.h"
+#include "explain/why/reasons.h"
 #include "explain/refusal.h"
 
 #define SHOWN 5 /* names, before "and N more" */

@@ -19,7 +19,7 @@
 #include "client/proc/place.h"
 #include "client/proc/process.h"
 #include "heirs.h"
-#include "obstacle.h"
+#include "explain/obstacle.h"
 #include "reasons.h"
 #include "base/spelling.h"
 #include "victims.h"
