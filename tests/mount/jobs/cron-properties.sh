@@ -7,4 +7,4 @@
 need python3
 
 lokt_start
-python3 -B "$lib_tree/tests/mount/commands/cron_properties.py" "$M" "${1:-1}" "${2:-60}" || fail "with the seed ${1:-1}"
+python3 -B "$lib_tree/tests/mount/jobs/cron_properties.py" "$M" "${1:-1}" "${2:-60}" || fail "with the seed ${1:-1}"
