@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The layers: what each may include, and what the engine may call.
 #
-#	layers.sh TREE CORE-ARCHIVE CLUSTER-ARCHIVE
+#	layers.sh TREE BUILD
 #
 # core/   itself; the C library's string and integer headers; libcrypto for the chain
 # fs/     core/, libfuse, POSIX; only the few files that speak FUSE include its header. Of the log it includes journal.h
@@ -13,8 +13,9 @@
 # tests/  core/, and the mount; fuzz/ and sim/ the daemon too, and fuzz/ and guard/ the tools
 #
 # Within core/, fs/ and tools/, a folder includes only itself and those after it in `rooms`.
-# In core/ and fs/cluster/ the same holds for calls. Each folder of fs/cluster/ keeps its state.h to itself, and only
-# host/ and cluster.c write struct cluster. The cluster's code and its README name the same rules.
+# The same holds for calls and variables, but for host_open()'s reference to backend_cluster. Each folder
+# of fs/cluster/ keeps its state.h to itself, and only host/ and cluster.c write struct cluster.
+# The cluster's code and its README name the same rules.
 # fs/files/ and fs/serve/ reach a cluster only through fs/engine/backend.h.
 # No I/O, clock, threads, globals of the process, errno or fuse in core/. The rules are tried on a
 # tree that breaks each of them first: a check that finds nothing there finds nothing anywhere.
@@ -95,10 +96,14 @@ check_includes() {
 # belongs to the listed one that contains it. All of core/ but base/ may include engine.h, so it counts as core/state.
 rooms='core/view core/restore core/engine.c core/rules core/state core/base
 fs/main.c fs/serve fs/files/locks fs/files/views fs/files/plain fs/files/lost fs/files/common
-fs/supervisor fs/orphans fs/engine
+fs/supervisor fs/supervisor/comeback,fs/supervisor/upgrade fs/supervisor/start fs/options fs/orphans fs/engine/uplink fs/engine
 fs/cluster fs/cluster/follow fs/cluster/checks fs/cluster/session fs/cluster/requests fs/cluster/upkeep fs/cluster/host
-fs/cluster/machine fs/log fs/log/local fs/carry fs/store fs/net fs/system
-tools/commands tools/image,tools/mosaic,tools/playground tools/explain tools/client tools/base'
+fs/cluster/machine fs/log fs/log/local fs/carry fs/store fs/net fs/system/proc,fs/system/fuse fs/system
+tools/commands
+tools/commands/cron,tools/commands/doctor,tools/commands/guard,tools/commands/mount,tools/commands/move,tools/commands/status,tools/commands/top,tools/commands/why
+tools/commands/declare,tools/commands/jobs tools/commands/acquire,tools/commands/stats tools/commands/audit
+tools/image,tools/mosaic,tools/playground tools/explain/why tools/explain
+tools/client tools/client/log tools/client/mount tools/client/setup tools/client/proc tools/base'
 
 # sources TREE: the C files of the product.
 sources() {
@@ -117,24 +122,42 @@ edges() {
 	done
 }
 
-# Reads "room kind symbol" as nm(1) has them, and prints "room room function" for each call.
-calls_match() {
-	awk '$2 == "U" { used[$1 " " $3] } $2 != "U" { home[$3] = $1 }
+# objects TREE BUILD: "source object" for each compiled file of the product. Tests compile some of them again.
+objects() {
+	python3 - "$1" "$2" <<-'END'
+		import json, os, re, sys
+		tree, build = sys.argv[1:]
+		product = r"(core/libcore(-base)?|fs/(cluster/libcluster|net/libnet|libdaemon)|tools/libbase)\.a\.p/"
+		product += r"|(lokt|tools/playground/lokt-playground)\.p/|loktfs\.p/fs_main"
+		for unit in json.load(open(f"{build}/compile_commands.json")):
+		    source = os.path.relpath(os.path.realpath(os.path.join(build, unit["file"])), os.path.realpath(tree))
+		    if re.match(product, unit["output"]) and re.match("(core|fs|tools)/", source):
+		        print(source, f"{build}/{unit['output']}")
+	END
+}
+
+# Reads "source object" for the files of one program, and prints "source source symbol" for each use of another file's symbol.
+uses_match() {
+	local source object
+	while read -r source object; do
+		echo "$source" && nm -gP "$object" 2>/dev/null
+	done | awk 'NF == 1 { source = $1; next } $2 == "U" { used[source " " $1]; next } { home[$1] = source }
 		END { for (use in used) if (split(use, u, " ") && u[2] in home) print u[1], home[u[2]], u[2] }'
 }
 
-# core_calls ARCHIVE: "room room function" for each call in core/. meson names the object of state/lock.c state_lock.c.o.
-core_calls() {
-	nm -Ag "$1" 2>/dev/null | sed -nE 's/^(.*[/:])?([a-z]+)(_[a-z_]+)?\.c\.o:[0-9a-f ]* ([A-Z]) /core\/\2 \4 /p' |
-		sed 's/^core\/engine /core\/engine.c /' | calls_match
+# uses TREE BUILD: the same within each layer. lokt and the playground are separate programs, and may have the same names.
+uses() {
+	local all
+	all=$(objects "$@")
+	{
+		grep ^core/ <<<"$all" | uses_match
+		grep ^fs/ <<<"$all" | uses_match
+		grep ^tools/ <<<"$all" | grep -v ^tools/playground/ | uses_match
+		grep -E '^tools/(playground|base)/' <<<"$all" | uses_match
+	} | sort -u
 }
 
-# cluster_calls ARCHIVE: the same for fs/cluster/. Its objects are named as those of core/.
-cluster_calls() {
-	nm -Ag "$1" 2>/dev/null | sed -nE 's/^(.*[/:])?([a-z]+)(_[a-z_]+)?\.c\.o:[0-9a-f ]* ([A-Z]) /fs\/cluster\/\2 \4 /p' | calls_match
-}
-
-# Reads lines of sources, edges and core_calls, and prints those that break the order of the rooms.
+# Reads lines of sources, edges and uses, and prints those that break the order of the rooms.
 check_rooms() {
 	awk -v rooms="${rooms//$'\n'/ }" '
 		function room(path) {
@@ -149,16 +172,17 @@ check_rooms() {
 				for (j = split(rows[i], row, ","); j > 0; j--)
 					place[row[j]] = i
 		}
-		{ from = room($1); to = room($2); uses = NF == 3 ? " calls " $3 "() of " : " includes " }
+		{ from = room($1); to = room($2); uses = NF == 3 ? " uses " $3 " of " : " includes " }
 		NF == 1 && !(from in place) { print $1 " is in no folder that tests/layers.sh lists" }
-		$2 == "fs/cluster/cluster.h" && from != "fs/cluster/machine" && place[from] < place["fs/log"] { next }
+		$1 == "fs/engine/host.c" && $3 == "backend_cluster" { next }
+		$2 == "fs/cluster/cluster.h" && from ~ /^fs\/cluster/ && from != "fs/cluster/machine" { next }
 		NF == 2 && $2 ~ /^fs\/cluster\/[a-z]+\/state.h$/ && from != to && to != "fs/cluster/host" && $1 != "fs/cluster/cluster.c" {
 			print $1 uses $2 ", which is private"
 			next
 		}
 		!(from in place) || !(to in place) || from == to { next }
 		place[to] <= place[from] { print $1 uses $2 ", which is not below it"; next }
-		to == "fs/log/local" && from !~ /^fs\/log/ { print $1 uses $2 " past fs/log/journal.h" }'
+		NF == 2 && to == "fs/log/local" && from !~ /^fs\/log/ { print $1 uses $2 " past fs/log/journal.h" }'
 }
 
 # Only a few files of fs/ speak FUSE; a header of core/ includes only what lies below it.
@@ -202,9 +226,9 @@ check_printer() {
 }
 
 check_all() {
-	check_calls "$2"
+	check_calls "$2/core/libcore.a"
 	check_includes "$1"
-	{ sources "$1"; edges "$1" core; edges "$1" fs; edges "$1" tools; core_calls "$2"; cluster_calls "$3"; } | check_rooms
+	{ sources "$1"; edges "$1" core; edges "$1" fs; edges "$1" tools; uses "$1" "$2"; } | check_rooms
 	check_writes "$1"
 	check_rules "$1"
 	check_shape "$1"
@@ -224,9 +248,21 @@ upward() {
 	breach "$1" "#include \"${3:-$2}\"" "$1 includes $2"
 }
 
-# object ARCHIVE NAME CODE: adds an object to an archive of the broken tree.
+# object SOURCE TARGET CODE: compiles the code as that file of the broken tree, for a target of its build.
 object() {
-	"${CC:-cc}" -c -x c - -o "$scratch/$2.c.o" <<<"$3" && ar rc "$scratch/$1.a" "$scratch/$2.c.o"
+	local object=$2.p/${1//\//_}.o
+	mkdir -p "$scratch/build/$2.p" && "${CC:-cc}" -c -x c - -o "$scratch/build/$object" <<<"$3"
+	[[ $1 != core/* ]] || ar rc "$scratch/build/core/libcore.a" "$scratch/build/$object"
+	echo "{\"file\": \"../$1\", \"output\": \"$object\"}" >>"$scratch/units"
+	echo "[$(paste -sd , "$scratch/units")]" >"$scratch/build/compile_commands.json"
+}
+
+# call_upward CALLER CALLEE TARGET: one file of the broken tree calls a function of a file that is above it.
+call_upward() {
+	local name=${2//[\/.]/_}
+	object "$1" "$3" "int $name(void); int calls_$name(void) { return $name(); }"
+	object "$2" "$3" "int $name(void) { return 0; }"
+	echo "$1 uses $name of $2"
 }
 
 # Makes a tree with every breach there is, and prints a line for each.
@@ -278,37 +314,45 @@ break_all() {
 	for i in 1 2 3 4 5 6 7; do
 		breach "fs/serve/speaker$i.c" '#include <fuse_lowlevel.h>' 'too many files speak FUSE'
 	done | uniq
-	object core state_lock 'int open(const char *, int, ...); int *__errno_location(void); int step(void);
-		int f(void) { return open("x", 0) + *__errno_location() + step(); }'
-	object core engine 'int step(void) { return 0; }'
-	object cluster host_own 'int load(void); int f(void) { return load(); }'
-	object cluster follow_load 'int load(void) { return 0; }'
-	echo 'fs/cluster/host calls load() of fs/cluster/follow'
+	object core/state/node.c core/libcore.a 'int open(const char *, int, ...); int *__errno_location(void);
+		int f(void) { return open("x", 0) + *__errno_location(); }'
+	call_upward core/state/lock.c core/engine.c core/libcore.a
+	call_upward fs/cluster/host/own.c fs/cluster/follow/load.c fs/cluster/libcluster.a
+	call_upward fs/files/common/attr.c fs/files/views/view_file.c fs/libdaemon.a
+	call_upward fs/engine/host.c fs/engine/uplink/uplink.c fs/libdaemon.a
+	call_upward tools/client/proc/keeper.c tools/client/mount/mount.c lokt
+	call_upward tools/commands/why/why.c tools/commands/top/top.c lokt
+	call_upward tools/base/system.c tools/playground/nodes/node.c tools/playground/lokt-playground
+	upward fs/system/a.c fs/system/proc/a.h
+	upward fs/supervisor/comeback/a.c fs/supervisor/upgrade/a.h
+	upward tools/explain/a.c tools/explain/why/a.h explain/why/a.h
 	upward fs/cluster/upkeep/a.c fs/cluster/session/a.h
 	upward fs/cluster/machine/a.c fs/cluster/cluster.h
 	upward fs/cluster/follow/a.c fs/cluster/session/state.h
 	breach fs/cluster/checks/a.c 'cluster->own.phase = PHASE_ENDED;' 'fs/cluster/checks/a.c writes the state'
 	breach fs/cluster/checks/b.c '/* Rule "made-up". */' 'the README of fs/cluster has no rule made-up'
 	breach fs/cluster/README.md '- **unkept** (1)' 'no code cites the rule unkept'
-	printf '%s\n' 'core calls open' 'core calls __errno_location' 'core/state calls step() of core/engine.c'
+	printf '%s\n' 'core calls open' 'core calls __errno_location'
 }
 
 command -v nm >/dev/null || exit 77
-if [ ! -s "$2" ] || [ ! -s "${3-}" ] || [ ! -d "$1/core" ]; then
-	echo "usage: layers.sh TREE CORE-ARCHIVE CLUSTER-ARCHIVE"
+if [ ! -s "${2-}/core/libcore.a" ] || [ ! -d "$1/core" ]; then
+	echo "usage: layers.sh TREE BUILD"
 	exit 64
 fi
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/lokt-layers.XXXXXX") || exit 1
 trap 'rm -rf "$scratch"' EXIT
 expected=$(break_all)
-found=$(check_all "$scratch" "$scratch/core.a" "$scratch/cluster.a")
+found=$(check_all "$scratch" "$scratch/build")
 missed=$(while read -r line; do grep -qF -- "$line" <<<"$found" || echo "$line"; done <<<"$expected")
 if [ -n "$missed" ] || [ "$(wc -l <<<"$found")" -ne "$(wc -l <<<"$expected")" ]; then
 	printf 'the rules do not find exactly the breaches of the broken tree; missed:\n%s\nfound:\n%s\n' "$missed" "$found"
 	exit 1
 fi
-[ -n "$(core_calls "$2")" ] || { echo "found no calls between the objects of $2"; exit 1; }
-[ -n "$(cluster_calls "$3")" ] || { echo "found no calls between the objects of $3"; exit 1; }
+used=$(uses "$1" "$2")
+for folder in core/rules fs/cluster fs/serve tools/commands; do
+	grep -q "^$folder/" <<<"$used" || { echo "found no calls from $folder in $2" && exit 1; }
+done
 breaches=$(check_all "$@")
 [ -z "$breaches" ] && exit 0
 echo "$breaches"

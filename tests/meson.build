@@ -31,8 +31,8 @@ foreach program : programs
   endif
 endforeach
 
-test('layers', strict, args: [files('layers.sh'), meson.project_source_root(), core_lib.full_path(), cluster_lib.full_path()],
-  suite: 'once', timeout: limit, depends: [core_lib, cluster_lib])
+test('layers', strict, args: [files('layers.sh'), meson.project_source_root(), meson.project_build_root()],
+  suite: 'once', timeout: limit, depends: [cluster_lib, daemon_lib, loktfs_exe, lokt_exe, get_variable('playground_exe', [])])
 test('oldest', strict, args: [files('oldest.sh'), meson.project_build_root(), loktfs_exe, lokt_exe, get_variable('playground_exe', [])],
   suite: 'once', timeout: limit)
 test('deps', strict, args: files('deps.sh'), suite: 'once', timeout: limit)
