@@ -6,6 +6,6 @@ set -eu -o pipefail
 
 symbols=$(objdump -T "$1")
 if grep -E 'NCURSES|OPENSSL' <<<"$symbols"; then
-	echo "lokt links these names; add them to tools/base/terminal.h or tools/commands/digest.c"
+	echo "lokt links these names; add them to tools/base/terminal.h or tools/base/digest.c"
 	exit 1
 fi

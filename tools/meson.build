@@ -77,5 +77,5 @@ if static
   lokt_needs += declare_dependency(compile_args: '-DLOKT_TERMINFO="@0@"'.format(terminfo))
   lokt_sources += static_sources + files('image/demo.c')
 else
-  lokt_sources += mosaic_sources + files('commands/digest.c')
+  lokt_sources += mosaic_sources + files('base/digest.c')
 endif
