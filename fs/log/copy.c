@@ -194,7 +194,7 @@ static void member_store(struct copy_job *job)
 	if (err != 0 && err != job->member_err)
 		message(LOG_ERR,
 			"cannot write %s/cluster: %s; "
-			"this host keeps trying, since its next mount needs that file; check the disk",
+			"this host keeps trying, since its next mount needs that file; check that directory and its disk",
 			job->disk->path, strerror(err));
 	job->member_err = err;
 }

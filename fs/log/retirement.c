@@ -97,7 +97,7 @@ static bool log_is_idle(int dir, const char *state, const char *cluster, uint64_
 	if (err != 0)
 		message(LOG_ERR,
 			"cannot join %s: %s has the log of a single host, which cannot be read (%s); "
-			"mount it once without cluster=, or join with another state=",
+			"join with another state=; or, if this machine has never been in a cluster, mount it once without cluster=",
 			cluster, state,
 			err == EBADMSG ? "damaged, or of a newer format" : strerror(err));
 	else if (live.holders + live.freezes + live.cooldowns + live.files + live.watches > 0)
