@@ -138,10 +138,13 @@ objects() {
 
 # Reads "source object" for the files of one program, and prints "source source symbol" for each use of another file's symbol.
 uses_match() {
-	local source object
-	while read -r source object; do
-		echo "$source" && nm -gP "$object" 2>/dev/null
-	done | awk 'NF == 1 { source = $1; next } $2 == "U" { used[source " " $1]; next } { home[$1] = source }
+	local list
+	list=$(cat)
+	{ echo "$list" && cut -d ' ' -f 2- <<<"$list" | xargs -rd '\n' nm -AgP 2>/dev/null; } | awk '
+		!/: / { sources[substr($0, length($1) + 2)] = $1; next }
+		{ source = sources[substr($0, 1, index($0, ": ") - 1)]; $0 = substr($0, index($0, ": ") + 2) }
+		$2 == "U" { used[source " " $1]; next }
+		{ home[$1] = source }
 		END { for (use in used) if (split(use, u, " ") && u[2] in home) print u[1], home[u[2]], u[2] }'
 }
 
