@@ -7,7 +7,7 @@ scripts=("${@/#/$PWD/}")
 
 need meson ninja nm
 [ $# -gt 0 ] || scripts=("$lib_tree"/tests/mount/{locks/hold,restart/crash}.sh)
-{ meson setup build "$lib_tree" --buildtype=plain --auto-features=disabled && ninja -C build loktfs; } >build.log 2>&1 ||
+{ meson setup build "$lib_tree" --auto-features=disabled -Doptimization=0 -Ddebug=false && ninja -C build loktfs; } >build.log 2>&1 ||
 	fail "the build fails: $(tail -n 20 build.log)"
 
 nm build/loktfs >symbols
@@ -17,8 +17,8 @@ refute "the daemon has code of the cluster" grep -E ' (cluster_create|machine_ap
 # The other programs of the tests come from the usual build.
 mkdir programs && ln -s "$LOKT_BUILD"/* programs && ln -sf "$T/build/loktfs" programs/loktfs || fail "cannot link the programs"
 for script in "${scripts[@]}"; do
-	LOKT_TEST_DIR='' LOKT_BUILD=$T/programs bash "$script" >script.log 2>&1
-	[[ $? = @(0|77) ]] || fail "${script##*/} fails on that daemon: $(tail -n 20 script.log)"
+	LOKT_TEST_DIR='' LOKT_BUILD=$T/programs bash "$script" >script.log 2>&1 ||
+		fail "${script##*/} does not pass on that daemon: $(tail -n 20 script.log)"
 done
 
 LOKTFS=$T/build/loktfs
