@@ -24,7 +24,7 @@ cJSON *action_run(struct http_request *request, const char *what, const char **a
 	const char *files, bool wait);
 
 /* Adds the formatted text to the JSON object `job` as "notice", which the page shows. Returns `job`. Scripts may compare
- * "message", so only this text may be reworded. */
+ * the "message" of a success, so reword this text instead. */
 cJSON *action_notice(cJSON *job, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 /* Adds the formatted text to the JSON object `job` as "message", and sends that object as the HTTP reply. */
