@@ -16,7 +16,7 @@
 #include "fs/supervisor/upgrade/control.h"
 #include "fs/supervisor/start/notify.h"
 #include "fs/options/options.h"
-#include "fs/supervisor/comeback/recall.h"
+#include "fs/supervisor/comeback/comeback.h"
 #include "fs/supervisor/start/rlimits.h"
 #include "fs/supervisor/start/spawn.h"
 #include "fs/supervisor/supervisor.h"
@@ -91,7 +91,7 @@ static int begin(int argc, char **argv)
 	} else if (code == 0 && options.upgrade) {
 		code = control_upgrade(&options);
 	} else if (code == 0 && options.recall) {
-		code = recall_print(&options);
+		code = comeback_options_print(&options);
 	} else if (code == 0) {
 		code = mount_begin(&options);
 	}

@@ -18,7 +18,7 @@ struct option_def {
 	bool owned;        /* the member is a string that options_finish() frees */
 	bool path;         /* the member is a file name, and is made absolute */
 	bool cluster_only; /* the option is refused without cluster= */
-	bool forgotten;    /* the option is not noted for the next mount, see recall.h */
+	bool forgotten;    /* the option is not noted for the next mount, see comeback.h */
 };
 
 /* The table of all mount options, in the order of --help, and its end. */

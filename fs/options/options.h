@@ -35,7 +35,7 @@ struct options {
 	bool ranges;        /* in a cluster: locks on parts of files, and no shared mappings */
 	bool needs_cluster; /* an option was given that only a cluster takes */
 	bool upgrade;       /* asked for, of the mount that is there */
-	bool recall;        /* asked for: see recall.h */
+	bool recall;        /* asked for: see comeback.h */
 	bool help, version; /* asked for: nothing else counts */
 	/* Of this build, for status.json. Both are NULL unless main() sets them. The time is a JSON number. */
 	const char *commit, *commit_time;

@@ -21,8 +21,8 @@
 #include "state_file.h"
 
 #define BEGIN "loktfs at "
-#define DEVICE 64            /* room for a device, as the name of the socket has it */
-#define ROOM (PATH_MAX + 64) /* for what the file says */
+#define DEVICE 64 /* room for a device, as the name of the socket has it */
+#define ROOM OCCUPANT_ROOM
 
 struct occupant {
 	char mountpoint[PATH_MAX]; /* "": not known */
@@ -97,12 +97,10 @@ static int64_t trace_read(const char *path, char text[2 * ROOM])
 	return found ? st.st_ctim.tv_sec * INT64_C(1000000000) + st.st_ctim.tv_nsec : 0;
 }
 
-bool occupant_is_copied(const char *path, const char *original)
+void occupant_trace_read(const char *path, struct occupant_trace *trace)
 {
-	char one[2 * ROOM] = "", other[2 * ROOM] = "";
-
-	return trace_read(path, one) > trace_read(original, other) &&
-		memcmp(one, other, sizeof(one)) == 0;
+	*trace = (struct occupant_trace){0};
+	trace->changed_ns = trace_read(path, trace->text);
 }
 
 /* Reads where the daemon has mounted from the file. The pid there may be one of another pid namespace, or of a

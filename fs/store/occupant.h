@@ -20,9 +20,15 @@ int64_t occupant_last(const char *path, char mountpoint[PATH_MAX]);
 /* Puts back what occupant_last() has read, so that a failed start does not make this directory the latest. */
 void occupant_restore(int lock, const char *mountpoint, int64_t since_ns);
 
-/* Returns true if the state directory `path` is a copy of `original` that no daemon has used since. Both then have the same
- * signature and options, and the copy's lock file was changed later. */
-bool occupant_is_copied(const char *path, const char *original);
+#define OCCUPANT_ROOM (PATH_MAX + 64) /* for what the lock file says */
+
+/* What a state directory says of its last daemon. A copy that no daemon has used has the same text as its original. */
+struct occupant_trace {
+	int64_t changed_ns;           /* the ctime of the lock file; 0 if there is none */
+	char text[2 * OCCUPANT_ROOM]; /* the signature, and in the second half the saved options */
+};
+
+void occupant_trace_read(const char *path, struct occupant_trace *trace);
 
 /* Returns true if another process of this machine is seen to have the lock file of `dir` open. */
 bool occupant_is_here(int dir);

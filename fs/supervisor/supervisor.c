@@ -18,8 +18,6 @@
 #include "fs/supervisor/upgrade/control.h"
 #include "core/base/word.h"
 #include "fs/carry/carry.h"
-#include "fs/store/directory.h"
-#include "fs/store/occupant.h"
 #include "fs/store/state_file.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
@@ -29,13 +27,9 @@
 #include "fs/supervisor/start/kernel.h"
 #include "fs/supervisor/start/mount.h"
 #include "fs/supervisor/start/notify.h"
-#include "fs/supervisor/comeback/predecessor.h"
-#include "fs/supervisor/comeback/progress.h"
-#include "fs/supervisor/comeback/recall.h"
 #include "refuse.h"
 #include "restarts.h"
-#include "fs/supervisor/comeback/served.h"
-#include "fs/supervisor/comeback/state_loss.h"
+#include "fs/supervisor/comeback/comeback.h"
 #include "fs/supervisor/upgrade/upgrade.h"
 
 #define LEAVE_MS 1000  /* for a server to leave */
@@ -47,10 +41,10 @@ struct supervisor {
 	struct carry_head *head;
 	int program;   /* what the next server runs */
 	int launcher;  /* who waits for the mount to serve; -1 */
-	int below;     /* the directory below the mount; -1 */
 	bool told;     /* the service manager was, that it serves */
 	bool stopping; /* every server is told to end */
 	bool starved;  /* no server could be started: tried again before long */
+	struct comeback comeback;
 	struct restarts restarts;
 	int signals;
 	struct upgrade upgrade;
@@ -112,27 +106,6 @@ static void upgrade_undo(struct supervisor *supervisor)
 	upgrade_end(&supervisor->upgrade, "the new server did not start");
 }
 
-/* Notes the start. From here on no descriptor may keep the mount point's file system from being unmounted. */
-static void start_note(struct supervisor *supervisor)
-{
-	served_note(supervisor->options, supervisor->below);
-	recall_note(supervisor->options);
-	progress_write(supervisor->options, supervisor->below, &supervisor->head->seen);
-	supervisor->below = served_detach(supervisor->below);
-}
-
-/* Notes the stop, once the mount is gone. A user who is not root can reach the mount point only now. */
-static void stop_note(struct supervisor *supervisor)
-{
-	const char *mountpoint = supervisor->options->mountpoint;
-	char there[MOUNT_TEXT];
-
-	if (supervisor->below < 0 && !mountpoint_identity(mountpoint, there))
-		supervisor->below = open(mountpoint, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	progress_write(supervisor->options, supervisor->below, &supervisor->head->seen);
-	file_close(&supervisor->below);
-}
-
 /* The server serves: whoever waits for that is told, once. */
 static void server_serves(struct supervisor *supervisor)
 {
@@ -143,7 +116,7 @@ static void server_serves(struct supervisor *supervisor)
 	if (read(supervisor->ready, &word, 1) == 1 && !cancelled) {
 		supervisor->served = true;
 		if (!supervisor->told) { /* only now: a mount that fails leaves the earlier notes */
-			start_note(supervisor);
+			comeback_serves(&supervisor->comeback, &supervisor->head->seen);
 			mountpoint_warn_of_second(supervisor->options->mountpoint);
 		}
 		if (!supervisor->told && supervisor->launcher < 0)
@@ -372,48 +345,28 @@ static bool prepare(struct supervisor *supervisor)
 }
 
 /* Gets what a server needs. False after a message. */
-static bool kept_make(struct supervisor *supervisor, bool missing)
+static bool kept_make(struct supervisor *supervisor)
 {
 	const struct options *options = supervisor->options;
 	struct kept *kept = &supervisor->kept;
-	char point[PATH_MAX];
+	struct comeback *comeback = &supervisor->comeback;
 
 	kernel_check();
 	if (!mountpoint_prepare(options->mountpoint))
 		return false;
-	if (!predecessor_check(options))
-		return false;
-	served_path(options->mountpoint, point);
-	if ((kept->lock = directory_claim(options->state, point)) < 0)
-		return false;
-	predecessor_machines_warn(options);
-	if (!state_loss_check(options, missing))
+	if (!comeback_claim(comeback, &kept->lock))
 		return false;
 	if ((kept->carry = carry_create()) < 0 || !prepare(supervisor)) {
 		message(LOG_ERR, "cannot start: %s", strerror(errno));
 		return false;
 	}
-	supervisor->below = open(options->mountpoint, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	comeback->below = open(options->mountpoint, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	kept->fuse = mount_open(options, supervisor->head->mount);
 	if (kept->fuse < 0)
 		return false;
-	occupant_sign(kept->lock, point);
-	hidden_warn(supervisor->below, options->mountpoint);
+	comeback_mounted(comeback, kept->lock);
+	hidden_warn(comeback->below, options->mountpoint);
 	return true;
-}
-
-/* Removes what a failed first mount has left, since clients take a state directory for a service that is down. The unit's
- * directory is made by systemd. */
-static void attempt_forget(const struct options *options, bool made)
-{
-	char lock[PATH_MAX];
-
-	if (directory_has_state(options->state) ||
-		snprintf(lock, sizeof(lock), "%s/" DIRECTORY_LOCK, options->state) >= PATH_MAX)
-		return;
-	unlink(lock);
-	if (made || served_unit(options->state, options->mountpoint))
-		rmdir(options->state);
 }
 
 /* What is done until the mount, which is there, is over; `going` false: it is. */
@@ -429,25 +382,20 @@ static void go_on(struct supervisor *supervisor, bool going)
 	notify("STOPPING=1");
 	mount_close(supervisor->kept.fuse, options->mountpoint, supervisor->head->mount);
 	if (supervisor->told)
-		stop_note(supervisor);
+		comeback_stopped(&supervisor->comeback, &supervisor->head->seen);
 }
 
 int supervise(struct options *options, int launcher)
 {
 	struct supervisor supervisor = {.options = options, .launcher = launcher, .kept.lock = -1};
-	const bool missing = access(options->state, F_OK) != 0;
-	char last_point[PATH_MAX];
-	const int64_t last_ns = occupant_last(options->state, last_point);
 
-	if (kept_make(&supervisor, missing)) {
+	comeback_begin(&supervisor.comeback, options);
+	if (kept_make(&supervisor)) {
 		supervisor.head->started_wall_ms = clock_now().wall_ms;
 		go_on(&supervisor, true);
 	}
-	if (!supervisor.told && supervisor.kept.lock >= 0) {
-		occupant_restore(supervisor.kept.lock, last_point, last_ns);
-		if (last_ns == 0)
-			attempt_forget(options, missing);
-	}
+	if (!supervisor.told && supervisor.kept.lock >= 0)
+		comeback_failed(&supervisor.comeback, supervisor.kept.lock);
 	return supervisor.told ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
@@ -476,10 +424,7 @@ int supervise_on(struct options *options, const struct kept *kept)
 
 	if (!prepare(&supervisor))
 		return EXIT_FAILURE;
-	/* The program that mounted may have left no note. The log's end is not synced now, so it is not noted. */
-	supervisor.below = served_below(options->mountpoint);
-	served_note_covered(options, supervisor.below);
-	recall_note(options);
+	comeback_adopt(&supervisor.comeback, options);
 	go_on(&supervisor, server_adopt(&supervisor) || server_ended(&supervisor));
 	return EXIT_SUCCESS;
 }

@@ -1,7 +1,7 @@
 /* Stories of a mount that starts again: which state directory it serves, and whether it warns. */
 #include <stdio.h>
 
-#include "fs/supervisor/comeback/comeback.h"
+#include "fs/supervisor/comeback/choice.h"
 #include "tests/core/harness/check.h"
 
 #define DEFAULT "/var/lib/lokt"
@@ -16,7 +16,7 @@
 
 static const struct {
 	const char *name;
-	struct comeback facts;
+	struct choice_facts facts;
 	const char *serves, *left; /* `left` is "" if there is no warning */
 } stories[] = {
 	{"a first mount", {SEARCH, LATEST("new", GONE)}, "new", ""},
@@ -85,7 +85,7 @@ static const struct {
 static void each_story_gets_its_verdict(void)
 {
 	for (size_t i = 0; i < sizeof(stories) / sizeof(*stories); i++) {
-		const struct comeback_verdict verdict = comeback_judge(&stories[i].facts);
+		const struct choice_verdict verdict = choice_judge(&stories[i].facts);
 
 		fprintf(stderr, "%s\n", stories[i].name);
 		CHECK_STRING(verdict.state, stories[i].serves);

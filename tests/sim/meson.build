@@ -2,7 +2,7 @@
 foreach name, source : {
   'backlog_test': files('../../fs/log/backlog.c'),
   'carry_layout_test': files('../../fs/carry/carry.c', '../../fs/carry/spool.c'),
-  'comeback_test': files('../../fs/supervisor/comeback/comeback.c'),
+  'comeback_test': files('../../fs/supervisor/comeback/choice.c'),
   'restarts_test': files('../../fs/supervisor/restarts.c')}
   test(name, executable(name, name + '.c', source, link_with: core_story, dependencies: [core, fuse]),
     suite: ['core', 'checked', 'first'], timeout: limit)

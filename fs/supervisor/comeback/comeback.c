@@ -1,53 +1,296 @@
-/* See comeback.h. */
+/* Runs the steps of a comeback: each reads the records, has choice.h decide, and then writes or tells. See comeback.h. */
 #include "comeback.h"
 
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
-static bool both_are(const char *one, const char *other)
+#include "choice.h"
+#include "fs/log/recovery.h"
+#include "fs/store/directory.h"
+#include "fs/store/occupant.h"
+#include "fs/store/state_file.h"
+#include "fs/store/watermark.h"
+#include "fs/system/clock.h"
+#include "fs/system/proc/mountinfo.h"
+#include "note_places.h"
+#include "notes_read.h"
+#include "notes_write.h"
+#include "survey.h"
+#include "telling.h"
+
+/* The facts for choice_judge(), with the strings that they point to. */
+struct hearing {
+	struct choice_facts facts;
+	struct named_state noted, latest;
+};
+
+/* Replaces `path` by `other` if both lead to one directory, so that strcmp() finds them equal. */
+static void spelling_match(char path[PATH_MAX], const char *other)
 {
-	return one && other && strcmp(one, other) == 0;
+	if (place_is_same(path, other))
+		snprintf(path, PATH_MAX, "%s", other);
 }
 
-/* Returns true if the latest directory cannot have served after the noted one, although its lock file is newer. */
-static bool latest_is_copy(const struct comeback *facts)
+/* Adds the directory that the notes name, if it counts. */
+static void noted_hear(struct hearing *hearing, const struct options *options)
 {
-	const struct former_state *noted = &facts->noted, *latest = &facts->latest;
+	const char *likely = hearing->facts.latest.path ? hearing->latest.path : options->state;
+	struct named_state *noted = &hearing->noted;
+	struct point_notes notes;
+	struct machine_mark mark;
 
-	if (!noted->path || noted->empty || noted->foreign)
+	notes_read(options->mountpoint, likely, &notes);
+	if (!choice_noted(&notes, noted))
+		return;
+	spelling_match(noted->path, options->state);
+	spelling_match(noted->path, likely);
+	if (choice_heeds_note(&hearing->facts, noted->path) &&
+		(strcmp(noted->path, likely) == 0 ||
+			choice_is_local(mark_judge(noted->path, &mark))))
+		hearing->facts.noted = survey_former(noted, options->mountpoint);
+}
+
+/* Writes the directory to serve into `state`, and warns if the mount leaves its earlier service. `latest` may be NULL. */
+static void service_judge(const struct options *options, enum state_choice choice,
+	const struct named_state *latest, char state[PATH_MAX])
+{
+	struct hearing hearing = {.facts = {.choice = choice,
+					  .state = options->state,
+					  .cluster = options->uplink.cluster}};
+	struct contender left = {0};
+
+	if (latest) {
+		hearing.latest = *latest;
+		spelling_match(hearing.latest.path, options->state);
+		hearing.facts.latest = survey_former(&hearing.latest, options->mountpoint);
+	}
+	noted_hear(&hearing, options);
+	const struct choice_verdict verdict = choice_judge(&hearing.facts);
+
+	snprintf(state, PATH_MAX, "%s", verdict.state);
+	if (!verdict.left)
+		return;
+	snprintf(left.state.path, sizeof(left.state.path), "%s", verdict.left->path);
+	if (!verdict.left->empty && !verdict.left->cluster)
+		survey_stock(&left);
+	tell_service_left(options, verdict, &left);
+}
+
+/* Finds the directory for a mount without state=. Returns false, after a message, if the user has to choose. */
+static bool state_search(const struct options *options, char state[PATH_MAX])
+{
+	struct survey survey;
+	struct named_state fresh = {0};
+
+	survey_read(options, &survey);
+	const struct contender *last = choice_latest(&survey);
+	const enum search_outcome outcome = choice_of_search(last);
+
+	place_of_new_state(options, last != NULL, fresh.path);
+	if (outcome == SEARCH_JUDGE)
+		service_judge(options, STATE_BY_SEARCH, last ? &last->state : &fresh, state);
+	else if (outcome == SEARCH_NEW)
+		strcpy(state, fresh.path);
+	else
+		tell_machine_unsure(options, last, fresh.path);
+	survey_finish(&survey);
+	return outcome != SEARCH_ASK;
+}
+
+int comeback_options_print(const struct options *options)
+{
+	struct text saved = {0};
+	char state[PATH_MAX];
+
+	if (options->state_given)
+		snprintf(state, sizeof(state), "%s", options->state);
+	else if (!state_search(options, state))
+		return EXIT_FAILURE;
+	const bool recalled = !options->given && notes_read_options(state, &saved);
+	const bool printed = tell_options(options, state, &saved);
+
+	text_finish(&saved);
+	if (!printed)
+		return EXIT_FAILURE;
+	return recalled ? EXIT_SUCCESS : COMEBACK_NO_OPTIONS;
+}
+
+/* A mount with state= is never refused. Only the systemd unit searches, because its state= may have changed unnoticed. */
+static void given_check(const struct options *options)
+{
+	const enum state_choice choice =
+		place_own_unit(options->mountpoint) ? STATE_BY_UNIT : STATE_BY_USER;
+	struct survey survey = {0};
+	char state[PATH_MAX];
+
+	if (choice == STATE_BY_UNIT)
+		survey_read(options, &survey);
+	const struct contender *last = choice_latest(&survey);
+
+	service_judge(options, choice,
+		last && choice_of_search(last) == SEARCH_JUDGE ? &last->state : NULL, state);
+	survey_finish(&survey);
+}
+
+/* Returns false after a message if a plain loktfs would abandon a directory that may still have locks. */
+static bool default_check(const struct options *options)
+{
+	struct survey survey;
+	bool refused;
+
+	survey_read(options, &survey);
+	array_each(found, &survey.found)
+		if (choice_is_abandoned(&survey, found))
+			survey_stock(found);
+	const struct contender *abandoned =
+		choice_abandoned(&survey, options->uplink.cluster, &refused);
+
+	if (abandoned)
+		tell_abandoned(options, abandoned, refused);
+	survey_finish(&survey);
+	return !refused;
+}
+
+/* Warns if this machine takes over another's directory, or starts a new one beside another's. */
+static void machines_check(const struct options *options)
+{
+	struct machine_mark mark;
+	struct survey survey;
+
+	if (!choice_is_local(mark_judge(options->state, &mark)) && mark.shared) {
+		tell_taken_over(options, &mark);
+		return;
+	}
+	if (options->uplink.cluster || directory_has_state(options->state))
+		return;
+	survey_read(options, &survey);
+	const struct contender *neighbour = choice_neighbour(&survey);
+
+	if (neighbour)
+		tell_neighbour(options, neighbour);
+	survey_finish(&survey);
+}
+
+/* Leaves a note of the loss in `dir`, which makes the server's tokens jump. Returns false after a message. */
+static bool loss_record(
+	const struct options *options, int dir, enum loss loss, const struct progress *noted)
+{
+	const struct recovery last = {.last_ms = noted ? noted->wall_ms : 0};
+	const uint64_t token =
+		recovery_token_restored(&last, noted ? noted->tokens : 0, clock_now().wall_ms);
+	const int err = note_loss_write(dir, loss, token);
+
+	tell_loss(options, loss, token, err);
+	return err == 0;
+}
+
+/* Warns if a single host's log was deleted or replaced since the last mount. Returns false after a message. */
+static bool loss_check(const struct comeback *comeback)
+{
+	const struct options *options = comeback->options;
+	struct point_notes notes;
+	const struct progress *noted;
+	struct log_look look;
+	int dir;
+
+	if (options->uplink.cluster)
+		return true;
+	notes_read(options->mountpoint, options->state, &notes);
+	if (!choice_expects_log(&notes, &noted))
+		return true;
+	if ((dir = directory_open(options->state, false)) < 0)
 		return false;
-	/* Up to 0.9.0, a cluster's host may have written no note. But a copy has the original's id, and no later join. */
-	if (latest->cluster)
-		return both_are(latest->cluster, noted->cluster) && latest->host == noted->host &&
-			latest->joined <= noted->joined;
-	/* A single host has always replaced its own user's note, unless it served the default directory. */
-	return !both_are(latest->path, facts->state);
+	bool ok = survey_log(dir, options->state, noted, &look);
+	const enum loss loss =
+		ok ? choice_loss(&look, noted, comeback->missing, options->restored) : LOSS_NONE;
+
+	if (loss != LOSS_NONE)
+		ok = loss_record(options, dir, loss, noted);
+	file_close(&dir);
+	return ok;
 }
 
-/* Returns true if serving `state` leaves the service of `last`, although the user has not asked for that. */
-static bool is_left(
-	const struct comeback *facts, const struct former_state *last, const char *state)
+void comeback_begin(struct comeback *comeback, const struct options *options)
 {
-	/* A search also brings back the options of the directory that it finds. */
-	const bool recalls = facts->choice == STATE_BY_SEARCH && !facts->cluster;
-	const char *cluster = recalls ? facts->latest.cluster : facts->cluster;
-
-	/* The same directory is another service only if it was emptied. The daemon warns of that at its start, so a search
-	 * does not. For a single host, state_loss_check() has the warning. */
-	if (both_are(state, last->path))
-		return last->empty && last->cluster && !cluster && facts->choice != STATE_BY_SEARCH;
-	return facts->choice != STATE_BY_USER && !both_are(cluster, last->cluster);
+	*comeback = (struct comeback){
+		.options = options, .below = -1, .missing = access(options->state, F_OK) != 0};
+	comeback->last_ns = occupant_last(options->state, comeback->last_point);
 }
 
-/* A note may be outdated, so it decides the directory only against a sure copy. In doubt there is a warning. That happens
- * once, since the start replaces the note. */
-struct comeback_verdict comeback_judge(const struct comeback *facts)
+bool comeback_claim(const struct comeback *comeback, int *lock)
 {
-	const struct former_state *last = facts->noted.path ? &facts->noted : &facts->latest;
-	struct comeback_verdict verdict = {.state = facts->state};
+	const struct options *options = comeback->options;
+	char point[PATH_MAX];
 
-	if (facts->choice == STATE_BY_SEARCH)
-		verdict.state = latest_is_copy(facts) ? facts->noted.path : facts->latest.path;
-	if (last->path && is_left(facts, last, verdict.state))
-		verdict.left = last;
-	return verdict;
+	*lock = -1;
+	if (options->state_given)
+		given_check(options);
+	else if (!default_check(options))
+		return false;
+	place_of_point(options->mountpoint, point);
+	if ((*lock = directory_claim(options->state, point)) < 0)
+		return false;
+	machines_check(options);
+	return loss_check(comeback);
+}
+
+void comeback_mounted(const struct comeback *comeback, int lock)
+{
+	char point[PATH_MAX];
+
+	place_of_point(comeback->options->mountpoint, point);
+	occupant_sign(lock, point);
+}
+
+void comeback_failed(const struct comeback *comeback, int lock)
+{
+	occupant_restore(lock, comeback->last_point, comeback->last_ns);
+	if (comeback->last_ns == 0)
+		notes_forget_attempt(comeback->options, comeback->missing);
+}
+
+/* The note keeps the highest token that any earlier note of this directory had, in case the directory is lost. */
+static void progress_update(const struct comeback *comeback, const struct seen *seen)
+{
+	struct progress_copies copies;
+
+	notes_read_covered(comeback->options, comeback->below, &copies);
+	const struct progress *last = choice_progress(&copies);
+
+	notes_write_progress(
+		comeback->options, comeback->below, seen, last && last->is_own ? last->tokens : 0);
+}
+
+void comeback_serves(struct comeback *comeback, const struct seen *seen)
+{
+	if (!notes_write_state(comeback->options, comeback->below))
+		tell_unnoted(comeback->options);
+	notes_write_options(comeback->options);
+	progress_update(comeback, seen);
+	comeback->below = place_detach(comeback->below);
+}
+
+/* A user who is not root can reach the mount point only now. */
+void comeback_stopped(struct comeback *comeback, const struct seen *seen)
+{
+	const char *mountpoint = comeback->options->mountpoint;
+	char there[MOUNT_TEXT];
+
+	if (comeback->below < 0 && !mountpoint_identity(mountpoint, there))
+		comeback->below = open(mountpoint, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	progress_update(comeback, seen);
+	file_close(&comeback->below);
+}
+
+/* The program that mounted may have left no note, or may have warned that it cannot. The log's end is not synced now, so it is
+ * not noted. */
+void comeback_adopt(struct comeback *comeback, const struct options *options)
+{
+	*comeback =
+		(struct comeback){.options = options, .below = place_below(options->mountpoint)};
+	notes_write_state(options, comeback->below);
+	notes_write_options(options);
 }

@@ -1,46 +1,53 @@
-/* Decides which state directory served a mount point last, which one serves it next, and whether the user must be told of a
- * difference. It does no I/O, and never refuses a mount. comeback_facts.h collects its input. */
+/* Makes sure that a mount comes back with the state directory that served it before, or says that it does not. With another
+ * directory the mount is another lock service, and grants every held or frozen lock again. README.md has the rules.
+ *
+ * This is the only header of the folder that other code includes. A supervisor calls the functions in the order below. */
 #ifndef FS_COMEBACK_H
 #define FS_COMEBACK_H
 
+#include <limits.h>
 #include <stdbool.h>
 #include <stdint.h>
 
-/* How the state directory of the new mount is chosen. */
-enum state_choice {
-	STATE_BY_USER,   /* state= on a command line or in /etc/fstab */
-	STATE_BY_UNIT,   /* the options of the systemd unit, which may have changed unnoticed */
-	STATE_BY_SEARCH, /* lokt mount without state=, which wants the last one */
-};
+#include "fs/carry/log_mark.h"
+#include "fs/options/options.h"
 
-/* A state directory that has served the mount point, or seems to. */
-struct former_state {
-	const char *path;    /* NULL if there is none; equal paths mean the same directory */
-	const char *cluster; /* the cluster's name, or NULL for a single host */
-	uint64_t host;       /* the host's id in that cluster */
-	uint64_t joined; /* the number of the cluster's batches before this directory's last join */
-	bool empty;      /* it is missing, or has no log */
-	bool foreign;    /* it is another user's, or has served another mount point since */
-};
-
+/* One mount, from its start to its end. */
 struct comeback {
-	enum state_choice choice;
-	const char *state;   /* the value of state=; for a search, the default directory */
-	const char *cluster; /* the value of cluster=, or NULL */
-	/* The directory that the mount point's notes name. An earlier release may have left them outdated. */
-	struct former_state noted;
-	/* The directory with the newest lock file for this mount point, which may be a mere copy. If a search finds none, this
-	 * is the new directory that it would make. */
-	struct former_state latest;
+	const struct options *options;
+	int below; /* the directory that the mount covers, or -1; the caller opens it before it mounts */
+	/* What the state directory was like before this start, so that a failed one can be undone. */
+	bool missing;
+	char last_point[PATH_MAX];
+	int64_t last_ns;
 };
 
-struct comeback_verdict {
-	const char *state; /* the directory to serve */
-	/* The service that the mount leaves without having been asked to, or NULL. It points into the input. */
-	const struct former_state *left;
-};
+#define COMEBACK_NO_OPTIONS 3 /* an exit code of comeback_options_print() */
 
-/* Returns the verdict for a mount that is about to start. */
-struct comeback_verdict comeback_judge(const struct comeback *facts);
+/* Implements `loktfs --options`: prints the options with which to mount this mount point again. The state directory is the
+ * given one, or else this machine's last one, or else a new one. If no other options are given, it prints those saved in that
+ * directory. Returns 0, COMEBACK_NO_OPTIONS if it has used no saved options, or 1 after a message. */
+int comeback_options_print(const struct options *options);
+
+/* Begins a start with `options`, which must outlive `comeback`. Changes nothing. */
+void comeback_begin(struct comeback *comeback, const struct options *options);
+
+/* Checks the mount point's past, warns of a change or a loss, and locks the state directory. Nothing may be mounted yet. Returns
+ * false after a message if the mount must not start. Sets `lock` to the directory's lock or to -1, in either case. */
+bool comeback_claim(const struct comeback *comeback, int *lock);
+
+/* Signs the state directory's `lock`, once the kernel has the mount. */
+void comeback_mounted(const struct comeback *comeback, int lock);
+
+/* Undoes a start that has locked the state directory, but has never served. No server may be running. */
+void comeback_failed(const struct comeback *comeback, int lock);
+
+/* Write the notes when the mount first serves, and once it is gone. `seen` is the log's last line. After the first call,
+ * comeback::below no longer keeps any file system from being unmounted. The second call closes it. */
+void comeback_serves(struct comeback *comeback, const struct seen *seen);
+void comeback_stopped(struct comeback *comeback, const struct seen *seen);
+
+/* Takes the place of all calls before comeback_stopped(), for a supervisor that takes over a running mount. */
+void comeback_adopt(struct comeback *comeback, const struct options *options);
 
 #endif

@@ -1,0 +1,225 @@
+/* See choice.h. */
+#include "choice.h"
+
+#include <errno.h>
+#include <string.h>
+
+/* Returns true if `found` may have served the mount point since survey::own did. */
+static bool is_newer(const struct survey *survey, const struct contender *found)
+{
+	const int64_t own_ns = survey->own.match == MARK_OTHER ? 0 : survey->own.since_ns;
+
+	if (found->noted)
+		return true;
+	/* For an ordinary user, only its name tells where the unit's directory serves. */
+	return found->since_ns > own_ns || (found->closed && found->of_unit && own_ns == 0);
+}
+
+/* Returns true if no daemon has used `copy` since it was copied from `original`. Both then have the same signature and options,
+ * and the copy's lock file was changed later. */
+static bool is_untouched_copy(const struct contender *copy, const struct contender *original)
+{
+	return copy->trace.changed_ns > original->trace.changed_ns &&
+		memcmp(copy->trace.text, original->trace.text, sizeof(copy->trace.text)) == 0;
+}
+
+/* `latest` has the last directory for each kind of mark. */
+static void latest_offer(const struct contender *latest[MARK_MATCHES], const struct contender *next)
+{
+	const struct contender **last = &latest[next->match];
+
+	if (*last && is_untouched_copy(next, *last))
+		return;
+	if (!*last || next->since_ns > (*last)->since_ns || is_untouched_copy(*last, next))
+		*last = next;
+}
+
+const struct contender *choice_latest(const struct survey *survey)
+{
+	const struct contender *latest[MARK_MATCHES] = {0}, *best = NULL;
+
+	if (survey->own.noted || survey->own.since_ns)
+		latest_offer(latest, &survey->own);
+	array_each(found, &survey->found)
+		if (is_newer(survey, found))
+			latest_offer(latest, found);
+	for (int match = MARK_OURS; !best && match >= MARK_OTHER; match--)
+		best = latest[match];
+	const struct contender *unmarked = latest[MARK_NONE];
+
+	if (unmarked && (!best || best->match == MARK_OTHER || unmarked->since_ns > best->since_ns))
+		return unmarked;
+	return best;
+}
+
+enum search_outcome choice_of_search(const struct contender *latest)
+{
+	if (!latest || latest->match > MARK_UNCERTAIN)
+		return SEARCH_JUDGE;
+	return latest->match == MARK_OTHER ? SEARCH_NEW : SEARCH_ASK;
+}
+
+bool choice_is_local(enum mark_match match)
+{
+	return match >= MARK_OURS;
+}
+
+/* Returns the newer of two notes, either of which may be missing, or NULL. The first wins a tie. */
+static const struct progress *newer_of(const struct progress *first, const struct progress *second)
+{
+	if (first && !*first->state.path)
+		first = NULL;
+	return *second->state.path && (!first || second->wall_ms > first->wall_ms) ? second : first;
+}
+
+/* An attribute that can no longer be written is out of date, so the newest copy counts. */
+const struct progress *choice_progress(const struct progress_copies *copies)
+{
+	const struct progress *attribute = newer_of(&copies->below, &copies->parent);
+
+	if (attribute && copies->remote && !attribute->is_own)
+		attribute = NULL; /* another machine's */
+	return newer_of(attribute, &copies->filed);
+}
+
+/* The note of progress is the safer one, since it has several places. But earlier releases do not always write it. */
+bool choice_noted(const struct point_notes *notes, struct named_state *noted)
+{
+	const struct progress *progress = choice_progress(&notes->progress);
+
+	if (progress && notes->attribute_is_likely &&
+		notes->likely_since_ns / 1000000 > progress->wall_ms)
+		progress = NULL;
+	*noted = progress ? progress->state : notes->attribute;
+	return *noted->path && !notes->progress.remote;
+}
+
+/* A user may name another directory because the disk of the noted one hangs. */
+bool choice_heeds_note(const struct choice_facts *facts, const char *path)
+{
+	return facts->choice != STATE_BY_USER || strcmp(path, facts->state) == 0;
+}
+
+static bool both_are(const char *one, const char *other)
+{
+	return one && other && strcmp(one, other) == 0;
+}
+
+/* Returns true if the latest directory cannot have served after the noted one, although its lock file is newer. */
+static bool latest_is_copy(const struct choice_facts *facts)
+{
+	const struct former_state *noted = &facts->noted, *latest = &facts->latest;
+
+	if (!noted->path || noted->empty || noted->foreign)
+		return false;
+	/* Up to 0.9.0, a cluster's host may have written no note. But a copy has the original's id, and no later join. */
+	if (latest->cluster)
+		return both_are(latest->cluster, noted->cluster) && latest->host == noted->host &&
+			latest->joined <= noted->joined;
+	/* A single host has always replaced its own user's note, unless it served the default directory. */
+	return !both_are(latest->path, facts->state);
+}
+
+/* Returns true if serving `state` leaves the service of `last`, although the user has not asked for that. */
+static bool is_left(
+	const struct choice_facts *facts, const struct former_state *last, const char *state)
+{
+	/* A search also brings back the options of the directory that it finds. */
+	const bool recalls = facts->choice == STATE_BY_SEARCH && !facts->cluster;
+	const char *cluster = recalls ? facts->latest.cluster : facts->cluster;
+
+	/* The same directory is another service only if it was emptied. The daemon warns of that at its start, so a search
+	 * does not. For a single host, choice_loss() has the warning. */
+	if (both_are(state, last->path))
+		return last->empty && last->cluster && !cluster && facts->choice != STATE_BY_SEARCH;
+	return facts->choice != STATE_BY_USER && !both_are(cluster, last->cluster);
+}
+
+/* A note may be outdated, so it decides the directory only against a sure copy. In doubt there is a warning. That happens
+ * once, since the start replaces the note. */
+struct choice_verdict choice_judge(const struct choice_facts *facts)
+{
+	const struct former_state *last = facts->noted.path ? &facts->noted : &facts->latest;
+	struct choice_verdict verdict = {.state = facts->state};
+
+	if (facts->choice == STATE_BY_SEARCH)
+		verdict.state = latest_is_copy(facts) ? facts->noted.path : facts->latest.path;
+	if (last->path && is_left(facts, last, verdict.state))
+		verdict.left = last;
+	return verdict;
+}
+
+bool choice_is_abandoned(const struct survey *survey, const struct contender *found)
+{
+	return found->match != MARK_OTHER && is_newer(survey, found);
+}
+
+/* Returns true if a mount with another directory could grant a lock of `found` again. */
+static bool may_have_locks(const struct contender *found, const char *cluster)
+{
+	const struct stock *stock = &found->stock;
+
+	if (*found->state.cluster)
+		return !both_are(cluster, found->state.cluster);
+	if (stock->kind == STOCK_SHUT)
+		return stock->err != ENOENT && stock->err != ENOTDIR;
+	return stock->kind == STOCK_IN_USE || stock->err != 0 ||
+		stock->live.holders + stock->live.freezes > 0;
+}
+
+const struct contender *choice_abandoned(
+	const struct survey *survey, const char *cluster, bool *refused)
+{
+	const struct contender *first = NULL;
+
+	*refused = false;
+	array_each(found, &survey->found) {
+		if (!choice_is_abandoned(survey, found))
+			continue;
+		if ((*refused = may_have_locks(found, cluster)))
+			return found;
+		if (!first && strcmp(found->state.path, survey->own.state.path) != 0)
+			first = found;
+	}
+	return first;
+}
+
+const struct contender *choice_neighbour(const struct survey *survey)
+{
+	array_each(found, &survey->found)
+		if (found->match == MARK_OTHER && is_newer(survey, found))
+			return found;
+	return NULL;
+}
+
+bool choice_expects_log(const struct point_notes *notes, const struct progress **noted)
+{
+	const struct progress *progress = choice_progress(&notes->progress);
+
+	*noted = progress && progress->is_own ? progress : NULL;
+	if (*noted)
+		return (*noted)->line.seq != 0;
+	return notes->attribute_is_likely && !*notes->attribute.cluster;
+}
+
+/* If the directory's own note of the log's end knows of the noted line, missing lines are damage, which recovery reports. */
+static enum loss log_compare(const struct log_look *look, const struct progress *noted)
+{
+	if (look->end.seq == noted->line.seq)
+		return strcmp(look->end.h, noted->line.h) == 0 ? LOSS_NONE : LOSS_REPLACED;
+	if (look->reaches)
+		return look->differs ? LOSS_REPLACED : LOSS_NONE;
+	if (!look->covers &&
+		look->end.seq == 0) /* the log begins behind the line, which was trimmed */
+		return LOSS_NONE;
+	return look->end.seq < noted->line.seq ? LOSS_OUTDATED : LOSS_NONE;
+}
+
+enum loss choice_loss(
+	const struct log_look *look, const struct progress *noted, bool made, bool restored)
+{
+	if (look->segments == 0 && look->end.seq == 0)
+		return made ? LOSS_MISSING : LOSS_EMPTY;
+	/* With the option `restored` the operator knows, and the option makes tokens jump. */
+	return noted && !restored ? log_compare(look, noted) : LOSS_NONE;
+}

@@ -1,0 +1,197 @@
+/* See survey.h. */
+#include "survey.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <pwd.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "core/base/linux.h"
+#include "fs/log/recovery.h"
+#include "fs/store/directory.h"
+#include "fs/store/member.h"
+#include "fs/store/segment.h"
+#include "fs/store/state_file.h"
+#include "fs/store/watermark.h"
+#include "fs/system/message.h"
+#include "note_places.h"
+#include "notes_read.h"
+
+#define TAIL (CHAIN_HEX + 3) /* a line ends with its hash, a quote, a brace and a newline */
+
+/* Completes a contender that has its path. Returns false if no record connects it with the mount point. */
+static bool contender_read(struct contender *found, const char *mountpoint)
+{
+	const char *path = found->state.path;
+
+	found->since_ns = notes_read_since(path, mountpoint);
+	found->closed = found->since_ns == 0 && errno == EACCES;
+	found->of_unit = place_of_unit(path, mountpoint) != NULL;
+	if (!found->noted && !found->since_ns && !(found->closed && found->of_unit))
+		return false;
+	occupant_trace_read(path, &found->trace);
+	found->match = mark_judge(path, &found->mark);
+	return true;
+}
+
+/* Adds `name` in `base`, or `base` itself. */
+static void entry_search(
+	struct survey *survey, const char *mountpoint, const char *base, const char *name)
+{
+	struct contender found = {0};
+	char path[PATH_MAX];
+
+	if (snprintf(path, sizeof(path), "%s%s%s", base, *name ? "/" : "", name) >= PATH_MAX)
+		return;
+	if (strncmp(name, STATE_LINK, strlen(STATE_LINK)) != 0 ||
+		readlink(path, found.state.path, PATH_MAX - 1) < 0)
+		strcpy(found.state.path, path);
+	/* survey::own has that directory already, and judging its mark again could take a second. */
+	if (strcmp(found.state.path, survey->own.state.path) == 0 &&
+		survey->own.match != MARK_OTHER && survey->own.since_ns)
+		return;
+	if (contender_read(&found, mountpoint))
+		array_add(&survey->found, found);
+}
+
+static void base_search(struct survey *survey, const char *mountpoint, const char *base)
+{
+	DIR *dir = base ? opendir(base) : NULL;
+	const struct dirent *entry;
+
+	if (!dir)
+		return;
+	entry_search(survey, mountpoint, base, "");
+	while ((entry = readdir(dir)))
+		if (entry->d_name[0] != '.' && entry->d_type != DT_REG)
+			entry_search(survey, mountpoint, base, entry->d_name);
+	closedir(dir);
+}
+
+/* Writes the default directory of the user who owns the mount point. Returns NULL if that is root, or we. */
+static const char *base_of_owner(const char *mountpoint, char base[PATH_MAX])
+{
+	const struct passwd *owner;
+	struct stat st;
+
+	if (stat(mountpoint, &st) != 0 || st.st_uid == 0 || st.st_uid == geteuid() ||
+		!(owner = getpwuid(st.st_uid)))
+		return NULL;
+	snprintf(base, PATH_MAX, "%s" DIRECTORY_IN_HOME, owner->pw_dir);
+	return base;
+}
+
+/* Writes the default directory of a process without XDG_STATE_HOME, such as the user's unit. Returns NULL if that is `own`, or
+ * if the mount point keeps its own note. */
+static const char *base_in_home(const char *mountpoint, const char *own, char base[PATH_MAX])
+{
+	if (!own || !place_of_point(mountpoint, base))
+		return NULL;
+	snprintf(base, PATH_MAX, "%s" DIRECTORY_IN_HOME, getenv("HOME"));
+	return place_is_same(base, own) ? NULL : base;
+}
+
+void survey_read(const struct options *options, struct survey *survey)
+{
+	const char *mountpoint = options->mountpoint;
+	struct contender noted = {.noted = true};
+	char base[PATH_MAX], *own = geteuid() == 0 ? NULL : directory_default();
+
+	*survey = (struct survey){.own.match = MARK_NONE};
+	snprintf(survey->own.state.path, PATH_MAX, "%s", options->state);
+	notes_read_state(mountpoint, &noted.state);
+	survey->own.noted = *noted.state.path && !*noted.state.cluster &&
+		place_is_same(noted.state.path, options->state);
+	contender_read(&survey->own, mountpoint);
+	if (*noted.state.path && !survey->own.noted && contender_read(&noted, mountpoint))
+		array_add(&survey->found, noted);
+	base_search(survey, mountpoint, DIRECTORY_OF_ROOT);
+	base_search(survey, mountpoint, own);
+	base_search(survey, mountpoint, base_in_home(mountpoint, own, base));
+	base_search(survey, mountpoint, base_of_owner(mountpoint, base));
+	free(own);
+}
+
+void survey_finish(struct survey *survey)
+{
+	array_finish(&survey->found);
+}
+
+void survey_stock(struct contender *found)
+{
+	int dir = open(found->state.path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	struct stock *stock = &found->stock;
+	struct member member;
+
+	if (dir < 0)
+		*stock = (struct stock){.kind = STOCK_SHUT, .err = errno};
+	else if (member_read(dir, &member) == 0)
+		snprintf(found->state.cluster, sizeof(found->state.cluster), "%s", member.name);
+	else if (!*found->state.cluster && directory_in_use(dir))
+		stock->kind = STOCK_IN_USE;
+	else if (!*found->state.cluster)
+		stock->err = recovery_peek(dir, &stock->live, &(uint64_t){0});
+	file_close(&dir);
+}
+
+struct former_state survey_former(struct named_state *state, const char *mountpoint)
+{
+	struct former_state former = {.path = state->path};
+	int dir = open(state->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	const bool closed = dir < 0 && errno == EACCES;
+	struct member member;
+	struct stat lock;
+
+	former.empty = !closed && !directory_has_state(state->path);
+	former.foreign = closed ||
+		(fstatat(dir, DIRECTORY_LOCK, &lock, AT_SYMLINK_NOFOLLOW) == 0 &&
+			(lock.st_uid != geteuid() || !notes_read_since(state->path, mountpoint)));
+	if (dir >= 0 && member_read(dir, &member) == 0) {
+		snprintf(state->cluster, sizeof(state->cluster), "%s", member.name);
+		former.host = member.host;
+		former.joined = member.count;
+	}
+	former.cluster = *state->cluster ? state->cluster : NULL;
+	file_close(&dir);
+	return former;
+}
+
+/* Returns true if the file has other bytes where the noted line ended. What cannot be read is left to recovery. */
+static bool line_differs(int dir, const struct segment *segment, const struct progress *noted)
+{
+	int fd = segment_open(dir, segment, O_RDONLY);
+	char tail[TAIL];
+	const bool differs = fd >= 0 &&
+		file_read(fd, tail, TAIL, (off_t)(noted->end - TAIL - segment->start)) == TAIL &&
+		memcmp(tail, noted->line.h, CHAIN_HEX) != 0;
+
+	file_close(&fd);
+	return differs;
+}
+
+bool survey_log(int dir, const char *path, const struct progress *noted, struct log_look *look)
+{
+	struct segment *segments = NULL;
+
+	*look = (struct log_look){0};
+	if (!segments_find(dir, &segments, &look->segments)) {
+		message(LOG_ERR, "cannot list the log in %s: %s", path, strerror(errno));
+		free(segments);
+		return false;
+	}
+	const struct segment *segment = noted && noted->end >= TAIL
+		? segments_at(segments, look->segments, noted->end - TAIL)
+		: NULL;
+
+	look->end = note_end(dir);
+	look->covers = segment != NULL;
+	look->reaches = segment && segment_end(segment) >= noted->end;
+	look->differs = look->reaches && line_differs(dir, segment, noted);
+	free(segments);
+	return true;
+}

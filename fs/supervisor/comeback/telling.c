@@ -1,0 +1,200 @@
+/* See telling.h. */
+#include "telling.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "core/base/mount_advice.h"
+#include "core/base/word.h"
+#include "fs/store/state_file.h"
+#include "fs/system/message.h"
+#include "note_places.h"
+#include "notes_write.h"
+
+#define WHY 256
+#define STEPS (3 * WORD_QUOTED + 256)
+
+bool tell_options(const struct options *options, const char *state, const struct text *saved)
+{
+	struct text text = {.failed = saved->failed};
+
+	text_put(&text, "state=");
+	text_put(&text, state);
+	notes_spell_options(options, &text);
+	if (saved->len)
+		text_add(&text, saved->data, saved->len);
+	text_put(&text, options->restored ? ",restored\n" : "\n");
+	const bool printed = !strchr(state, ',') && !text.failed &&
+		file_write(STDOUT_FILENO, text.data, text.len) == 0;
+
+	if (!printed)
+		message(LOG_ERR, "cannot print the options of %s%s", options->mountpoint,
+			strchr(state, ',') ? ": its state directory has a comma; give -o state=DIR"
+					   : "");
+	text_finish(&text);
+	return printed;
+}
+
+/* Writes what a directory still has, as words that follow its path. */
+static void finding_write(const struct contender *found, char why[WHY])
+{
+	const struct stock *stock = &found->stock;
+	const struct totals *live = &stock->live;
+
+	if (*found->state.cluster)
+		strcpy(why, "as a host of a cluster");
+	else if (stock->kind == STOCK_SHUT)
+		snprintf(why, WHY, "which cannot be read (%s)", strerror(stock->err));
+	else if (stock->kind == STOCK_IN_USE)
+		strcpy(why, "which a daemon still uses");
+	else if (stock->err != 0)
+		snprintf(why, WHY, "whose log may have locks and cannot be read (%s)",
+			stock->err == EBADMSG ? "damaged, or of a newer format"
+					      : strerror(stock->err));
+	else if (live->holders + live->freezes == 0)
+		strcpy(why, "which has no locks");
+	else
+		snprintf(why, WHY,
+			"which still has locks (holds %" PRIu64 ", leases %" PRIu64
+			", freezes %" PRIu64 ")",
+			live->holders - live->leases, live->leases, live->freezes);
+}
+
+void tell_abandoned(const struct options *options, const struct contender *found, bool refused)
+{
+	static char words[5][WORD_QUOTED], command[3 * WORD_QUOTED + 64];
+	const char *state = word_quote(words[0], found->state.path);
+	const char *mountpoint = word_quote(words[1], options->mountpoint);
+	const char *ours = strcmp(found->state.path, options->state) == 0
+		? "DIR"
+		: word_quote(words[2], options->state);
+	const char *unit = place_of_unit(found->state.path, options->mountpoint);
+	char finding[WHY];
+
+	finding_write(found, finding);
+	if (unit)
+		snprintf(command, sizeof(command),
+			"lokt mount %s as root, or systemctl restart loktfs@%s", mountpoint,
+			word_quote(words[3], unit));
+	else if (*found->state.cluster)
+		snprintf(command, sizeof(command),
+			"that cluster's options, as in loktfs -o cluster=%s,etcd=URL,state=%s %s",
+			word_quote(words[4], found->state.cluster), state, mountpoint);
+	else
+		snprintf(command, sizeof(command), "loktfs -o state=%s %s", state, mountpoint);
+	if (refused)
+		message(LOG_ERR,
+			"cannot mount at %s without state=: it was served from %s, %s; "
+			"mount it with %s, or give -o state=%s to start without those locks",
+			mountpoint, state, finding, command, ours);
+	else
+		message(LOG_WARNING,
+			"%s" WAS_SERVED
+			"from %s, %s; now using %s%s; to go back, unmount and mount it with %s",
+			mountpoint, state, finding, ours,
+			*found->state.cluster ? "" : ", with other tokens and files", command);
+}
+
+/* Writes the steps that bring back the service `left`. */
+static void way_back_write(
+	const struct options *options, const struct former_state *left, char steps[STEPS])
+{
+	static char words[3][WORD_QUOTED];
+	const char *unit = place_own_unit(options->mountpoint),
+		   *point = word_quote(words[0], options->mountpoint);
+
+	snprintf(steps, STEPS,
+		"to go back, run %s%s,%s and run as that directory's owner: lokt mount %s -o state=%s%s",
+		unit ? "systemctl stop loktfs@" : "lokt unmount ",
+		unit ? word_quote(words[1], unit) : point,
+		left->empty ? " mount the missing disk," : "", point,
+		word_quote(words[2], left->path),
+		unit ? "; if you have edited the unit, add that state= and any cluster's options to its OPTIONS instead"
+		     : "");
+}
+
+void tell_service_left(
+	const struct options *options, struct choice_verdict verdict, const struct contender *found)
+{
+	static char words[3][WORD_QUOTED], steps[STEPS];
+	const struct former_state *left = verdict.left;
+	char why[WHY] = "but that directory is missing or empty";
+
+	if (!left->empty && left->cluster)
+		strcpy(why, "which this mount does not join");
+	else if (!left->empty)
+		finding_write(found, why);
+	word_quote(words[0], options->mountpoint);
+	word_quote(words[1], left->path);
+	way_back_write(options, left, steps);
+	if (strcmp(left->path, verdict.state) == 0)
+		message(LOG_WARNING,
+			"%s" WAS_SERVED
+			"from %s as a host of a cluster, %s; this host now serves ALONE; %s",
+			words[0], words[1], why, steps);
+	else
+		message(LOG_WARNING,
+			"%s" WAS_SERVED "from %s%s, %s" NOW_USES
+			"%s, and may lack the earlier locks and tokens; %s",
+			words[0], words[1], left->cluster ? " as a host of a cluster" : "", why,
+			word_quote(words[2], verdict.state), steps);
+}
+
+void tell_machine_unsure(
+	const struct options *options, const struct contender *found, const char *fresh)
+{
+	char words[3][WORD_QUOTED];
+
+	word_quote(words[0], options->mountpoint);
+	message(LOG_ERR,
+		"cannot tell whether the locks of %s are this machine's: they are from %s, in a shared folder; "
+		"to claim them: lokt mount %s -o state=%s; for separate locks: lokt mount %s -o state=%s",
+		words[0], found->mark.host, words[0], word_quote(words[1], found->state.path),
+		words[0], word_quote(words[2], fresh));
+}
+
+void tell_taken_over(const struct options *options, const struct machine_mark *mark)
+{
+	message(LOG_WARNING,
+		"the state directory %s was last used on %s, and is now this machine's",
+		options->state, mark->host);
+}
+
+void tell_neighbour(const struct options *options, const struct contender *found)
+{
+	char words[2][WORD_QUOTED];
+
+	word_quote(words[0], options->mountpoint);
+	message(LOG_WARNING,
+		"%s has its own locks at %s; "
+		"those of this machine are separate, unless both join a cluster (see lokt-cluster(7)); "
+		"if that was this machine, unmount and claim its locks: lokt mount %s -o state=%s",
+		found->mark.host, words[0], words[0], word_quote(words[1], found->state.path));
+}
+
+void tell_loss(const struct options *options, enum loss loss, uint64_t token, int err)
+{
+	if (err != 0)
+		message(LOG_ERR,
+			"cannot mount at %s: its state directory %s %s, and tokens cannot be made to jump: %s; "
+			"restore the directory, or make it writable",
+			options->mountpoint, options->state, loss_cause(loss), strerror(err));
+	else
+		message(LOG_WARNING,
+			"%s" WAS_SERVED "before, but its state directory %s %s: "
+			"earlier holds, leases, freezes and files may be lost, and tokens jump to %" PRIu64
+			"; %s",
+			options->mountpoint, options->state, loss_cause(loss), token,
+			loss_advice(loss));
+}
+
+void tell_unnoted(const struct options *options)
+{
+	message(LOG_WARNING,
+		"cannot note the state directory of %s: %s; always mount it with state=%s",
+		options->mountpoint, strerror(errno), options->state);
+}
