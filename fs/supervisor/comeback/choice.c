@@ -79,7 +79,7 @@ const struct progress *choice_progress(const struct progress_copies *copies)
 
 	if (attribute && copies->remote && !attribute->is_own)
 		attribute = NULL; /* another machine's */
-	return newer_of(attribute, &copies->filed);
+	return newer_of(newer_of(attribute, &copies->filed), &copies->homed);
 }
 
 /* The note of progress is the safer one, since it has several places. But earlier releases do not always write it. */

@@ -74,6 +74,19 @@ void place_name(char name[PLACE_NAME], const char *prefix, const char *path)
 	snprintf(name, PLACE_NAME, "%s%016" PRIx64, prefix, hash);
 }
 
+const char *place_in_home(const char *mountpoint, char base[PATH_MAX])
+{
+	if (!place_of_point(mountpoint, base))
+		return NULL;
+	char *own = directory_default();
+
+	snprintf(base, PATH_MAX, "%s" DIRECTORY_IN_HOME, getenv("HOME"));
+	const bool differs = own && !place_is_same(base, own);
+
+	free(own);
+	return differs ? base : NULL;
+}
+
 void place_of_progress_file(
 	const char *base, const char *mountpoint, const char *state, char name[PLACE_NAME])
 {

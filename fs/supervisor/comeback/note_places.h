@@ -37,6 +37,10 @@ bool place_is_volatile(const struct options *options, int below);
 /* Writes a file name that consists of `prefix` and a hash of `path`, for use in the default state directory. */
 void place_name(char name[PLACE_NAME], const char *prefix, const char *path);
 
+/* Writes the default state directory of a process without XDG_STATE_HOME, such as a cron job or the user's unit, and returns
+ * `base`. Returns NULL if that is this process's default too, or if the mount point is not in ~/.local/mnt. */
+const char *place_in_home(const char *mountpoint, char base[PATH_MAX]);
+
 /* Writes the name of the file in the default state directory `base` that has the note of progress of `mountpoint`. Machines that
  * share a home differ in their state directories, so on a network file system the name depends on `state` instead. */
 void place_of_progress_file(

@@ -61,18 +61,19 @@ bool notes_read_file(
 	return progress_parse(text, progress);
 }
 
-static void filed_read(const char *mountpoint, const char *state, struct progress *progress)
+/* `path` is a default state directory, or NULL. */
+static void filed_read(
+	const char *path, const char *mountpoint, const char *state, struct progress *progress)
 {
-	char *path = directory_default(), name[PLACE_NAME], point[PATH_MAX];
 	int base = path ? open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
+	char name[PLACE_NAME], point[PATH_MAX];
 
 	*progress = (struct progress){0};
-	if (base >= 0) {
-		place_of_progress_file(path, mountpoint, state, name);
-		notes_read_file(base, name, progress, point);
-	}
-	file_close(&base);
-	free(path);
+	if (base < 0)
+		return;
+	place_of_progress_file(path, mountpoint, state, name);
+	notes_read_file(base, name, progress, point);
+	close(base);
 }
 
 static void own_mark(struct progress *progress, const char *state)
@@ -85,16 +86,20 @@ static void copies_read(const char *mountpoint, const char *state, const char *b
 	bool asks_parent, struct progress_copies *copies)
 {
 	char parent[PATH_MAX], name[2 * PLACE_NAME], above[PROGRESS_TEXT] = "";
+	char *base = directory_default(), home[PATH_MAX];
 
 	place_in_parent(mountpoint, parent, name);
 	if (asks_parent)
 		getxattr(parent, name, above, sizeof(above) - 1);
 	progress_parse(below, &copies->below);
 	progress_parse(above, &copies->parent);
-	filed_read(mountpoint, state, &copies->filed);
+	filed_read(base, mountpoint, state, &copies->filed);
+	filed_read(place_in_home(mountpoint, home), mountpoint, state, &copies->homed);
+	free(base);
 	own_mark(&copies->below, state);
 	own_mark(&copies->parent, state);
 	own_mark(&copies->filed, state);
+	own_mark(&copies->homed, state);
 }
 
 void notes_read(const char *mountpoint, const char *likely, struct point_notes *notes)

@@ -67,12 +67,14 @@ static bool link_write(const char *base, const char *state)
 
 bool notes_write_state(const struct options *options, int below)
 {
-	char *base;
+	char *base, home[PATH_MAX];
 	bool ok;
 
 	mark_write(options->state);
 	if (attribute_write(options, below) && !place_is_volatile(options, below))
 		return true;
+	if (place_in_home(options->mountpoint, home))
+		link_write(home, options->state);
 	base = directory_default();
 	ok = base && link_write(base, options->state);
 	free(base);
@@ -121,6 +123,20 @@ static void file_put(const struct options *options, const char *path, const char
 		file_write(fd, options->mountpoint, strlen(options->mountpoint));
 	file_close(&fd);
 	closedir(base);
+}
+
+/* A daemon without XDG_STATE_HOME may have left its file in the home. Such a daemon reads no other, so that one must not become
+ * outdated. */
+static void home_file_update(const struct options *options, const char *text)
+{
+	char base[PATH_MAX], name[PLACE_NAME], path[PATH_MAX + PLACE_NAME];
+
+	if (!place_in_home(options->mountpoint, base))
+		return;
+	place_of_progress_file(base, options->mountpoint, options->state, name);
+	snprintf(path, sizeof(path), "%s/%s", base, name);
+	if (!is_gone(path))
+		file_put(options, base, text);
 }
 
 /* Writes the parent's attribute, or removes it if `text` is NULL. */
@@ -180,6 +196,7 @@ void notes_write_progress(
 	parent_put(options->mountpoint, err == EPERM ? text : NULL);
 	if (base)
 		file_put(options, base, err || place_is_volatile(options, below) ? text : NULL);
+	home_file_update(options, text);
 	free(base);
 }
 

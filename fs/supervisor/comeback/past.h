@@ -65,8 +65,10 @@ struct progress {
 
 /* That note, from each place that may have it. */
 struct progress_copies {
-	struct progress below, parent, filed;
-	bool remote; /* the mount point is on a network file system */
+	struct progress below, parent; /* the attributes of the mount point and of its parent */
+	struct progress filed,
+		homed; /* the files in the default directory and in place_in_home() */
+	bool remote;   /* the mount point is on a network file system */
 };
 
 /* What the mount point's notes say. "Likely" is the directory that would serve if there were no notes. */

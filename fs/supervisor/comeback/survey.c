@@ -86,16 +86,6 @@ static const char *base_of_owner(const char *mountpoint, char base[PATH_MAX])
 	return base;
 }
 
-/* Writes the default directory of a process without XDG_STATE_HOME, such as the user's unit. Returns NULL if that is `own`, or
- * if the mount point keeps its own note. */
-static const char *base_in_home(const char *mountpoint, const char *own, char base[PATH_MAX])
-{
-	if (!own || !place_of_point(mountpoint, base))
-		return NULL;
-	snprintf(base, PATH_MAX, "%s" DIRECTORY_IN_HOME, getenv("HOME"));
-	return place_is_same(base, own) ? NULL : base;
-}
-
 void survey_read(const struct options *options, struct survey *survey)
 {
 	const char *mountpoint = options->mountpoint;
@@ -112,7 +102,7 @@ void survey_read(const struct options *options, struct survey *survey)
 		array_add(&survey->found, noted);
 	base_search(survey, mountpoint, DIRECTORY_OF_ROOT);
 	base_search(survey, mountpoint, own);
-	base_search(survey, mountpoint, base_in_home(mountpoint, own, base));
+	base_search(survey, mountpoint, place_in_home(mountpoint, base));
 	base_search(survey, mountpoint, base_of_owner(mountpoint, base));
 	free(own);
 }
