@@ -36,7 +36,8 @@ static bool attribute_write(const struct options *options, int below)
 	return fsetxattr(below, STATE_ATTRIBUTE, note, (size_t)len, 0) == 0 && fsync(below) == 0;
 }
 
-/* Removes the links to directories that are gone. */
+/* Removes the links to directories that are gone. Neither sweep is for a shared home, where a path that is missing here may
+ * exist on another machine. */
 static void links_sweep(DIR *base)
 {
 	const struct dirent *entry;
@@ -59,7 +60,8 @@ static bool link_write(const char *base, const char *state)
 	if (!directory_make(base) || !(dir = opendir(base)))
 		return false;
 	place_name(name, STATE_LINK, state);
-	links_sweep(dir);
+	if (!directory_is_remote(base))
+		links_sweep(dir);
 	ok = symlinkat(state, dirfd(dir), name) == 0 ? fsync(dirfd(dir)) == 0 : errno == EEXIST;
 	closedir(dir);
 	return ok;
@@ -116,7 +118,8 @@ static void file_put(const struct options *options, const char *path, const char
 	unlinkat(dirfd(base), name, 0);
 	/* A note in the state directory would be lost with the log. */
 	if (text && !directory_there(dirfd(base), options->state)) {
-		files_sweep(base);
+		if (!directory_is_remote(path))
+			files_sweep(base);
 		fd = file_open(dirfd(base), name, O_WRONLY | O_CREAT | O_EXCL);
 	}
 	if (fd >= 0 && file_write(fd, text, strlen(text) + 1) == 0)
