@@ -54,6 +54,9 @@ static const struct {
 	{"a host's absent disk, which the daemon reports",
 		{SEARCH, NOTED("disk", GONE, HOST(0, 0)), LATEST("disk", GONE, HOST(0, 0))}, "disk",
 		""},
+	{"a dead mount that hides the newer note",
+		{SEARCH, NOTED(DEFAULT, .foreign = true), LATEST("a", SINGLE), .covered = true},
+		"a", ""},
 
 	{"state= names another directory", {USER("b"), NOTED("a", HOST(1, 7))}, "b", ""},
 	{"a host comes back alone", {USER("disk"), NOTED("disk", GONE, HOST(0, 0))}, "disk",

@@ -144,7 +144,7 @@ struct choice_verdict choice_judge(const struct choice_facts *facts)
 
 	if (facts->choice == STATE_BY_SEARCH)
 		verdict.state = latest_is_copy(facts) ? facts->noted.path : facts->latest.path;
-	if (last->path && is_left(facts, last, verdict.state))
+	if (last->path && !facts->covered && is_left(facts, last, verdict.state))
 		verdict.left = last;
 	return verdict;
 }

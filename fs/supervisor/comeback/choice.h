@@ -31,6 +31,8 @@ struct choice_facts {
 	/* The directory with the newest lock file for this mount point, which may be a mere copy. If a search finds none, this
 	 * is the new directory that it would make. */
 	struct former_state latest;
+	/* True if a dead mount hides some of the notes, so that `noted` may be long out of date. */
+	bool covered;
 };
 
 struct choice_verdict {

@@ -43,6 +43,7 @@ static void noted_hear(struct hearing *hearing, const struct options *options)
 	struct machine_mark mark;
 
 	notes_read(options->mountpoint, likely, &notes);
+	hearing->facts.covered = notes.covered;
 	if (!choice_noted(&notes, noted))
 		return;
 	spelling_match(noted->path, options->state);

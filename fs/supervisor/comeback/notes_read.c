@@ -111,7 +111,8 @@ void notes_read(const char *mountpoint, const char *likely, struct point_notes *
 		*notes->attribute.path && place_is_same(notes->attribute.path, likely);
 	notes->likely_since_ns =
 		notes->attribute_is_likely ? notes_read_since(likely, mountpoint) : 0;
-	getxattr(mountpoint, PROGRESS_ATTRIBUTE, below, sizeof(below) - 1);
+	notes->covered = getxattr(mountpoint, PROGRESS_ATTRIBUTE, below, sizeof(below) - 1) < 0 &&
+		(errno == ENOTCONN || errno == ECONNABORTED);
 	/* Ignore the parent's note if the mount point was recreated. It then has no attribute, and is not immutable. */
 	copies_read(mountpoint, likely, below,
 		*below || (access(mountpoint, W_OK) != 0 && errno == EPERM), &notes->progress);

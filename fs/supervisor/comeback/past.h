@@ -73,6 +73,7 @@ struct progress_copies {
 
 /* What the mount point's notes say. "Likely" is the directory that would serve if there were no notes. */
 struct point_notes {
+	bool covered; /* a dead mount hides the mount point's own attributes */
 	struct named_state attribute;
 	bool attribute_is_likely;
 	int64_t likely_since_ns; /* as contender::since_ns; read only if `attribute_is_likely` */
