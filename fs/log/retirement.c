@@ -1,6 +1,7 @@
 /* See retirement.h. */
 #include "retirement.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -12,6 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "fs/log/local/reserve.h"
 #include "fs/store/member.h"
 #include "fs/store/segment.h"
 #include "fs/store/state_file.h"
@@ -20,6 +22,7 @@
 #include "recovery.h"
 
 #define FLOOR "floor"
+#define FOLDER "single-host." /* the time follows */
 
 /* Sets `floor` to 0 if there is no such file. Returns false after a message if it cannot be read. */
 static bool floor_read(int dir, const char *state, uint64_t *floor)
@@ -120,7 +123,7 @@ static bool log_retire(struct retirement *retirement, int dir, const char *state
 
 	if (token > retirement->floor)
 		retirement->floor = token;
-	snprintf(retirement->folder, sizeof(retirement->folder), "single-host.%lld",
+	snprintf(retirement->folder, sizeof(retirement->folder), FOLDER "%lld",
 		(long long)time(NULL));
 	if ((err = floor_write(dir, retirement->floor)) == 0)
 		err = mkdirat(dir, retirement->folder, 0700) != 0 ||
@@ -163,15 +166,88 @@ void retirement_finish(const struct retirement *retirement, const char *state)
 	file_close(&dir);
 }
 
-void retirement_undo(const struct retirement *retirement, const char *state)
+/* Writes the name of the newest retired log, or "". */
+static void folder_find(const char *state, char folder[RETIREMENT_FOLDER])
+{
+	DIR *dir = opendir(state);
+	const struct dirent *entry;
+
+	*folder = '\0';
+	while (dir && (entry = readdir(dir)))
+		if (strncmp(entry->d_name, FOLDER, strlen(FOLDER)) == 0 &&
+			strlen(entry->d_name) < RETIREMENT_FOLDER &&
+			strverscmp(entry->d_name, folder) > 0)
+			strcpy(folder, entry->d_name);
+	if (dir)
+		closedir(dir);
+}
+
+struct join_origin retirement_origin(const char *state)
 {
 	int dir = open(state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	int folder = openat(dir, retirement->folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	struct join_origin origin = {.member = is_member(dir), .has_log = has_log(dir)};
 
-	if (folder >= 0 && !is_member(dir) && !has_log(dir)) {
-		if (log_move(folder, dir) == 0)
-			unlinkat(dir, retirement->folder, AT_REMOVEDIR);
+	folder_find(state, origin.folder);
+	file_close(&dir);
+	return origin;
+}
+
+/* The file "cluster" goes last, because without it the copy would pass for a single host's log. Returns false if it stays. */
+static bool membership_remove(int dir)
+{
+	struct segment *segments = NULL;
+	char name[SEGMENT_NAME];
+	size_t count = 0;
+	bool ok = segments_find(dir, &segments, &count);
+
+	for (size_t i = 0; ok && i < count; i++) {
+		segment_name(segments[i].start, name);
+		ok = unlinkat(dir, name, 0) == 0;
 	}
+	free(segments);
+	return ok && fsync(dir) == 0 && member_remove(dir) == 0;
+}
+
+/* A directory without a log needs no space set aside, and an empty one can be removed. */
+static void reserve_remove(const char *state)
+{
+	DIR *dir = opendir(state);
+	const struct dirent *entry;
+
+	while (dir && (entry = readdir(dir)))
+		if (strncmp(entry->d_name, RESERVE_PREFIX, strlen(RESERVE_PREFIX)) == 0)
+			unlinkat(dirfd(dir), entry->d_name, 0);
+	if (dir)
+		closedir(dir);
+}
+
+static void log_return(int dir, const char *name)
+{
+	int folder = openat(dir, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	if (folder >= 0 && !is_member(dir) && !has_log(dir) && log_move(folder, dir) == 0)
+		unlinkat(dir, name, AT_REMOVEDIR);
 	file_close(&folder);
+}
+
+void retirement_undo(const struct join_origin *origin, const char *state)
+{
+	char folder[RETIREMENT_FOLDER];
+
+	folder_find(state, folder);
+	const bool retired = strcmp(folder, origin->folder) != 0;
+
+	if (origin->member || (origin->has_log && !retired)) /* the log is still the earlier one */
+		return;
+	int dir = open(state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	const bool left = dir >= 0 && is_member(dir) && membership_remove(dir);
+
+	if (retired)
+		log_return(dir, folder);
+	if (!has_log(dir))
+		reserve_remove(state);
+	if (left && retired && has_log(dir))
+		message(LOG_NOTICE,
+			"the join did not complete, so %s belongs to a single host again", state);
 	file_close(&dir);
 }

@@ -10,12 +10,20 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define RETIREMENT_FOLDER 48 /* the size of the name of a folder single-host.TIME */
+
 struct retirement {
 	/* The value that the cluster's tokens must reach, to exceed those of the retired single-host log; 0 if there is
 	 * none. */
 	uint64_t floor;
 	/* The folder that this mount has moved the single-host log to; "" if it has moved none. */
-	char folder[48];
+	char folder[RETIREMENT_FOLDER];
+};
+
+/* What a state directory was like before a start, so that retirement_undo() can take back the join of that start. */
+struct join_origin {
+	bool member, has_log;
+	char folder[RETIREMENT_FOLDER]; /* the newest retired log; "" if there is none */
 };
 
 /* Before a host joins a cluster, moves any single-host log in the state directory `state` into a subfolder. The caller
@@ -27,8 +35,12 @@ bool retirement_begin(struct retirement *retirement, const char *state, const ch
  * reached retirement::floor. */
 void retirement_finish(const struct retirement *retirement, const char *state);
 
-/* Moves the single-host log back to where retirement_begin() found it. This is for a mount that has failed before it
- * reached the cluster. */
-void retirement_undo(const struct retirement *retirement, const char *state);
+/* Returns what the state directory `state` is like now. The caller has the directory's lock. */
+struct join_origin retirement_origin(const char *state);
+
+/* Takes back the first join of a mount that has failed or was cancelled before it served: removes the file "cluster" and the
+ * copy of the cluster's log, and moves any single-host log back. Does nothing if the host was a member at `origin`. No server may
+ * be running. */
+void retirement_undo(const struct join_origin *origin, const char *state);
 
 #endif

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "state_file.h"
 
@@ -55,4 +56,9 @@ int member_write(int dir, const struct member *member)
 	if (file_load(dir, NAME, saved, sizeof(saved)) >= 0 && strcmp(saved, line) == 0)
 		return 0;
 	return file_replace(dir, NAME, NEXT, line);
+}
+
+int member_remove(int dir)
+{
+	return unlinkat(dir, NAME, 0) == 0 && fsync(dir) == 0 ? 0 : errno;
 }

@@ -30,4 +30,7 @@ bool member_exists(int dir);
  * file if it is up to date. Returns 0 or an errno. */
 int member_write(int dir, const struct member *member);
 
+/* Removes the file "cluster" of the state directory `dir`, in a way that survives a power failure. Returns 0 or an errno. */
+int member_remove(int dir);
+
 #endif

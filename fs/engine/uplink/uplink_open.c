@@ -364,8 +364,6 @@ bool uplink_open(struct host *host, const struct host_setup *setup)
 
 	if (open && retirement.floor)
 		retirement_finish(&retirement, setup->state);
-	else if (*retirement.folder)
-		retirement_undo(&retirement, setup->state);
 	return open;
 }
 

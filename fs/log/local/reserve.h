@@ -23,6 +23,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#define RESERVE_PREFIX "reserve." /* begins the name of each file that only sets space aside */
 /* The name of a file that reserves disk space, so that a half-written end of the log can be quarantined on a full disk. */
 #define RESERVE_ASIDE "reserve.0"
 

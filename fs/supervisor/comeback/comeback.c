@@ -221,7 +221,7 @@ void comeback_begin(struct comeback *comeback, const struct options *options)
 	comeback->last_ns = occupant_last(options->state, comeback->last_point);
 }
 
-bool comeback_claim(const struct comeback *comeback, int *lock)
+bool comeback_claim(struct comeback *comeback, int *lock)
 {
 	const struct options *options = comeback->options;
 	char point[PATH_MAX];
@@ -234,6 +234,8 @@ bool comeback_claim(const struct comeback *comeback, int *lock)
 	place_of_point(options->mountpoint, point);
 	if ((*lock = directory_claim(options->state, point)) < 0)
 		return false;
+	if (options->uplink.cluster)
+		comeback->origin = retirement_origin(options->state);
 	machines_check(options);
 	return loss_check(comeback);
 }
@@ -248,6 +250,8 @@ void comeback_mounted(const struct comeback *comeback, int lock)
 
 void comeback_failed(const struct comeback *comeback, int lock)
 {
+	if (comeback->options->uplink.cluster)
+		retirement_undo(&comeback->origin, comeback->options->state);
 	occupant_restore(lock, comeback->last_point, comeback->last_ns);
 	if (comeback->last_ns == 0)
 		notes_forget_attempt(comeback->options, comeback->missing);

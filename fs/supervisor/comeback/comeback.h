@@ -10,6 +10,7 @@
 #include <stdint.h>
 
 #include "fs/carry/log_mark.h"
+#include "fs/log/retirement.h"
 #include "fs/options/options.h"
 
 /* One mount, from its start to its end. */
@@ -20,6 +21,7 @@ struct comeback {
 	bool missing;
 	char last_point[PATH_MAX];
 	int64_t last_ns;
+	struct join_origin origin; /* only with cluster= */
 };
 
 #define COMEBACK_NO_OPTIONS 3 /* an exit code of comeback_options_print() */
@@ -34,12 +36,13 @@ void comeback_begin(struct comeback *comeback, const struct options *options);
 
 /* Checks the mount point's past, warns of a change or a loss, and locks the state directory. Nothing may be mounted yet. Returns
  * false after a message if the mount must not start. Sets `lock` to the directory's lock or to -1, in either case. */
-bool comeback_claim(const struct comeback *comeback, int *lock);
+bool comeback_claim(struct comeback *comeback, int *lock);
 
 /* Signs the state directory's `lock`, once the kernel has the mount. */
 void comeback_mounted(const struct comeback *comeback, int lock);
 
-/* Undoes a start that has locked the state directory, but has never served. No server may be running. */
+/* Undoes a start that has locked the state directory, but has never served. That includes a first join of a cluster.
+ * No server may be running. */
 void comeback_failed(const struct comeback *comeback, int lock);
 
 /* Write the notes when the mount first serves, and once it is gone. `seen` is the log's last line. After the first call,
