@@ -117,3 +117,16 @@ rm "$T/home/given"/{log.*,end}
 on b 0 mount "$own"
 told "was served before"
 on b 0 unmount
+
+# ---- NFS: each machine keeps its state on a disk of its own, with the manual's line ----
+rm -r "$T/home/.local"
+line=$("$MANUAL" block loktfs.8 state=/scratch) || fail "the manual has no line"
+mkdir "$T/scratch"
+for machine in a b; do
+	nsenter -t "${init[$machine]}" -m mount -t tmpfs -o mode=777 none "$T/scratch" || fail "$machine has no disk"
+	through=(nsenter -t "${init[$machine]}" -m -u -p)
+	at_home 0 env "${nfs[@]}" sh -ec "${line/\/scratch/$T/scratch}"
+	on $machine 0 lock "on-$machine" 1h
+	on $machine 0 unmount
+done
+for machine in a b a; do keeps $machine "on-$machine"; done
