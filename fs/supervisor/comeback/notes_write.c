@@ -128,20 +128,6 @@ static void file_put(const struct options *options, const char *path, const char
 	closedir(base);
 }
 
-/* A daemon without XDG_STATE_HOME may have left its file in the home. Such a daemon reads no other, so that one must not become
- * outdated. */
-static void home_file_update(const struct options *options, const char *text)
-{
-	char base[PATH_MAX], name[PLACE_NAME], path[PATH_MAX + PLACE_NAME];
-
-	if (!place_in_home(options->mountpoint, base))
-		return;
-	place_of_progress_file(base, options->mountpoint, options->state, name);
-	snprintf(path, sizeof(path), "%s/%s", base, name);
-	if (!is_gone(path))
-		file_put(options, base, text);
-}
-
 /* Writes the parent's attribute, or removes it if `text` is NULL. */
 static void parent_put(const char *mountpoint, const char *text)
 {
@@ -192,14 +178,15 @@ void notes_write_progress(
 		clock_now().wall_ms, options->state);
 	const int err =
 		fsetxattr(below, PROGRESS_ATTRIBUTE, text, strlen(text), 0) == 0 ? 0 : errno;
-	char *base = directory_default();
+	char *base = directory_default(), home[PATH_MAX];
 
 	if (err)
 		fremovexattr(below, PROGRESS_ATTRIBUTE); /* it is out of date */
 	parent_put(options->mountpoint, err == EPERM ? text : NULL);
 	if (base)
 		file_put(options, base, err || place_is_volatile(options, below) ? text : NULL);
-	home_file_update(options, text);
+	if (place_in_home(options->mountpoint, home))
+		file_put(options, home, text);
 	free(base);
 }
 

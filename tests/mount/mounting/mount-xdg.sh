@@ -33,15 +33,16 @@ finds() {
 install -d -o "$(stat -c %u "$T/home")" "$T/home/.local" /run/own
 ln -s /run/own "$T/home/.local/mnt"
 
+leaves shell zeroth -o "state=$T/home/zeroth"
+mv "$T/home/zeroth" "$T/home/absent"
+cron 0 mount
+told "was served from $T/home/zeroth, but that directory is missing"
+cron 0 unmount
+rm -r /run/own/lokt "$T/home/.state" "$T/home/.local/state"
+
 leaves shell first
 finds cron first
 leaves cron second -o "state=$T/home/second"
 finds shell second
 leaves shell third -o "state=$T/home/third"
 finds cron third
-
-leaves shell fourth -o "state=$T/home/fourth"
-mv "$T/home/fourth" "$T/home/unplugged"
-cron 0 mount
-told "was served from $T/home/fourth, but that directory is missing"
-cron 0 unmount
