@@ -39,9 +39,10 @@ struct supervisor {
 	struct options *options;
 	struct kept kept;
 	struct carry_head *head;
-	int program;   /* what the next server runs */
-	int launcher;  /* who waits for the mount to serve; -1 */
-	bool told;     /* the service manager was, that it serves */
+	int program;  /* what the next server runs */
+	int launcher; /* who waits for the mount to serve; -1 */
+	bool told;    /* the service manager was, that it serves */
+	bool succeeds; /* the exit code is 0: the mount has served, or loktfs -f was stopped just before */
 	bool stopping; /* every server is told to end */
 	bool starved;  /* no server could be started: tried again before long */
 	struct comeback comeback;
@@ -109,11 +110,14 @@ static void upgrade_undo(struct supervisor *supervisor)
 /* The server serves: whoever waits for that is told, once. */
 static void server_serves(struct supervisor *supervisor)
 {
-	/* The command that still waits for a stopped start fails, so that start must leave no notes. */
-	const bool cancelled = supervisor->stopping && supervisor->launcher >= 0;
+	/* The command that still waits for a stopped start fails, so that start must leave no notes. Nor must a first join. */
+	const bool cancelled = supervisor->stopping && !supervisor->told &&
+		(supervisor->launcher >= 0 || comeback_joins(&supervisor->comeback));
 	char word;
+	const bool ready = read(supervisor->ready, &word, 1) == 1;
 
-	if (read(supervisor->ready, &word, 1) == 1 && !cancelled) {
+	supervisor->succeeds |= ready && (!cancelled || supervisor->launcher < 0);
+	if (ready && !cancelled) {
 		supervisor->served = true;
 		if (!supervisor->told) { /* only now: a mount that fails leaves the earlier notes */
 			comeback_serves(&supervisor->comeback, &supervisor->head->seen);
@@ -396,7 +400,7 @@ int supervise(struct options *options, int launcher)
 	}
 	if (!supervisor.told && supervisor.kept.lock >= 0)
 		comeback_failed(&supervisor.comeback, supervisor.kept.lock);
-	return supervisor.told ? EXIT_SUCCESS : EXIT_FAILURE;
+	return supervisor.succeeds ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
 /* Watches the server that runs. False: it does not any more. */

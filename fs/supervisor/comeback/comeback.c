@@ -240,6 +240,11 @@ bool comeback_claim(struct comeback *comeback, int *lock)
 	return loss_check(comeback);
 }
 
+bool comeback_joins(const struct comeback *comeback)
+{
+	return comeback->options->uplink.cluster && !comeback->origin.member;
+}
+
 void comeback_mounted(const struct comeback *comeback, int lock)
 {
 	char point[PATH_MAX];
@@ -250,7 +255,7 @@ void comeback_mounted(const struct comeback *comeback, int lock)
 
 void comeback_failed(const struct comeback *comeback, int lock)
 {
-	if (comeback->options->uplink.cluster)
+	if (comeback_joins(comeback))
 		retirement_undo(&comeback->origin, comeback->options->state);
 	occupant_restore(lock, comeback->last_point, comeback->last_ns);
 	if (comeback->last_ns == 0)

@@ -38,6 +38,9 @@ void comeback_begin(struct comeback *comeback, const struct options *options);
  * false after a message if the mount must not start. Sets `lock` to the directory's lock or to -1, in either case. */
 bool comeback_claim(struct comeback *comeback, int *lock);
 
+/* Returns true if this start makes the state directory join a cluster for the first time. */
+bool comeback_joins(const struct comeback *comeback);
+
 /* Signs the state directory's `lock`, once the kernel has the mount. */
 void comeback_mounted(const struct comeback *comeback, int lock);
 
