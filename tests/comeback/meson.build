@@ -11,5 +11,6 @@ test('comeback-with-systemd', bash, kwargs: comeback, args: [files('run'), '--sy
 test('comeback-without-systemd', bash, kwargs: comeback, args: [files('run'), '--systemd', 'without',
   '--story', 'mount state=disk cluster; disk; mount',
   '--story', 'mount; protect; copy; restore; mount',
+  '--story', 'mount; copy; restore; mount state=disk; disk; mount',
   '--story', 'mount; stop; copy; mount state=disk; disk; mount',
   '--story', 'mount; stop; mount state=other cluster ^C; mount'])

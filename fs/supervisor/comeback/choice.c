@@ -16,11 +16,14 @@ static bool is_newer(const struct survey *survey, const struct contender *found)
 }
 
 /* Returns true if no daemon has used `copy` since it was copied from `original`. Both then have the same signature and options,
- * and the copy's lock file was changed later. */
+ * and the copy's lock file was changed later. But the unit's own directory is never the copy: it may have been restored from
+ * the other one. */
 static bool is_untouched_copy(const struct contender *copy, const struct contender *original)
 {
-	return copy->trace.changed_ns > original->trace.changed_ns &&
-		memcmp(copy->trace.text, original->trace.text, sizeof(copy->trace.text)) == 0;
+	if (copy->of_unit || !copy->trace.changed_ns ||
+		memcmp(copy->trace.text, original->trace.text, sizeof(copy->trace.text)) != 0)
+		return false;
+	return original->of_unit || copy->trace.changed_ns > original->trace.changed_ns;
 }
 
 /* `latest` has the last directory for each kind of mark. */
