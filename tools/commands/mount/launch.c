@@ -249,6 +249,7 @@ int launch_prepare(struct launch *launch)
 		defaults_add(launch);
 	losses_say(launch, had, last == CODE_OK);
 	launch->known = true;
+	launch->unnoted = last != CODE_OK;
 	return point_make(launch->point) != 0 ? CODE_ERROR : CODE_OK;
 }
 

@@ -25,6 +25,8 @@ struct launch {
 	/* The options for `loktfs -o`, separated by commas, with state= first. launch_prepare() sets them. */
 	char options[LAUNCH_OPTIONS];
 	bool known; /* true once launch_prepare() has settled the options for a new mount */
+	/* True if launch_prepare() has found no record of the previous mount's options, as after a purge of the package. */
+	bool unnoted;
 };
 
 /* Finds out whether a lokt mount contains `path`, and whether that mount works. Sets the members `point`, `state`, `err`

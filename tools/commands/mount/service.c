@@ -14,6 +14,7 @@
 #include "client/setup/setup.h"
 #include "core/base/mount_advice.h"
 #include "ctrl_c.h"
+#include "dropped_options.h"
 #include "unit_file.h"
 #include "unit_progress.h"
 
@@ -130,7 +131,7 @@ static bool drop_in_write(char *path, const char *extras)
 	if (file)
 		fputs("# Written by lokt mount.\n", file);
 	if (file && *extras) {
-		fputs("[Service]\nEnvironment=\"OPTIONS=-o ", file);
+		fputs("[Service]\n" DROP_IN_OPTIONS, file);
 		unit_file_quote(file, extras, false);
 		fputs("\"\n", file);
 	}
@@ -175,6 +176,8 @@ static bool options_try(const struct launch *launch, const struct unit_attempt *
 			ctrl_c_systemctl(false, "daemon-reload", NULL, false);
 	}
 	unit_rescuer_dismiss(rescuer);
+	if (done && earlier && launch->unnoted)
+		dropped_options_say(launch, earlier);
 	ctrl_c_resume(!done);
 	free(earlier);
 	return done;
