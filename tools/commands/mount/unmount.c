@@ -14,6 +14,7 @@
 #include "base/output.h"
 #include "base/processes.h"
 #include "base/system.h"
+#include "base/user.h"
 #include "client/freeze.h"
 #include "client/cluster.h"
 #include "client/proc/holder.h"
@@ -248,6 +249,34 @@ static int serving_end(struct launch *launch, bool force)
 	return code;
 }
 
+/* Ends a mount that the kernel does not let us read, such as a user's private mount when root asks. We can neither see its
+ * jobs nor find its daemon, so --force only detaches it, and its jobs keep running. */
+static int unreadable_end(struct launch *launch, uid_t owner, bool force)
+{
+	char user[USER_TEXT], who[WORD_QUOTED], lokt[WORD_QUOTED], word[WORD_QUOTED];
+
+	user_spell(user, owner);
+	if (force) {
+		const int code = serving_end(launch, true);
+
+		if (code == CODE_OK)
+			say("any job of %s that holds one of its locks keeps running, "
+			    "and a new mount here can give that lock to a second job",
+				user);
+		return code;
+	}
+	word_quote(word, launch->point);
+	remount_sudo_word(lokt, "lokt");
+	if (owner == geteuid())
+		say("cannot see whether the private mount at %s is in use; to end it anyway: lokt unmount --force %s",
+			launch->point, word);
+	else
+		say("%s is the private mount of %s, so root cannot see whether jobs use it; "
+		    "have its owner unmount it: sudo -u %s %s unmount %s",
+			launch->point, user, word_quote(who, user), lokt, word);
+	return CODE_HELD;
+}
+
 static int unmount_run(const char *where, bool force)
 {
 	static struct launch launch;
@@ -273,11 +302,8 @@ static int unmount_run(const char *where, bool force)
 			word_quote(word, launch.point));
 		return CODE_USAGE;
 	}
-	if (launch.err == EACCES && !force) {
-		say("cannot see whether the private mount at %s is in use; to end it anyway: lokt unmount --force %s",
-			launch.point, word_quote(word, launch.point));
-		return CODE_HELD;
-	}
+	if (launch.err == EACCES && mounts_find(launch.point, &mounted))
+		return output_end(unreadable_end(&launch, mounted.owner, force));
 	return output_end(serving_end(&launch, force));
 }
 
