@@ -23,11 +23,12 @@ while not time.sleep(0.1):
         notify(b"WATCHDOG=1")
 END
 cp "$G/srv/indexer" "$G/srv/scheduler"
-one=$("$MANUAL" block README /srv/indexer) && many=$("$MANUAL" block README /srv/scheduler) || fail "the guide lacks a service"
+one=$("$MANUAL" block README /srv/indexer) && many=$("$MANUAL" block README SuccessExitStatus) &&
+	watchdog=$("$MANUAL" block README WATCHDOG_USEC) || fail "the guide lacks a service"
 guest_unit index.service "$one" WatchdogSec=1h
 guest_unit forking.service "${one/=notify/=forking}"
-guest_unit a.service "$many" '[Service]' WatchdogSec=1h RestartSec=0 Environment=LOKT_MOUNT=/mnt/a
-guest_unit b.service "$many" '[Service]' WatchdogSec=1h RestartSec=0 Environment=LOKT_MOUNT=/mnt/b
+guest_unit a.service "$many" "${watchdog/30000000/3600000000}" RestartSec=0 Environment=LOKT_MOUNT=/mnt/a
+guest_unit b.service "$many" "${watchdog/30000000/3600000000}" RestartSec=0 Environment=LOKT_MOUNT=/mnt/b
 guest_unit etcd.service '[Service]' Type=notify 'ExecStart=etcd --data-dir /run/etcd'
 guest_unit loktfs@mnt-a.service.d/x.conf '[Service]' 'Environment="OPTIONS=-o cluster=c,etcd=http://127.0.0.1:2379,host=a"'
 guest_unit loktfs@mnt-b.service.d/x.conf '[Service]' 'Environment="OPTIONS=-o cluster=c,etcd=http://127.0.0.1:2379,host=b"'
@@ -68,15 +69,16 @@ done
 
 check "the cluster" inside systemctl start etcd loktfs@mnt-a loktfs@mnt-b
 check "enable" inside systemctl enable a b
-refute "the boot waits for a standby" grep -qE '(^| )a.service' <(inside systemctl show -P After multi-user.target)
-check "a starts" inside systemctl start --no-block a
-wait_until 20 has a SubState running || fail "a does not run"
+check "a starts" inside systemctl start a
+wait_until 20 has a WatchdogUSec 1h || fail "the leader has no watchdog"
 feeds_watchdog a
-check "b starts" inside systemctl start --no-block b
+check "the start of a standby returns" inside timeout 20 systemctl start b
+check "its restart returns" inside timeout 20 systemctl restart b
 wait_until 20 inside grep -q '"waiters":\[{' /mnt/b/status/scheduler.json || fail "b does not stand by"
-check "b runs beside a" has b ActiveState activating
+check "the standby has a watchdog" has b WatchdogUSec 0
+same "the schedulers that run" 1 "$(inside pgrep -cx scheduler)"
 stops_cleanly a
-wait_until 20 has b SubState running || fail "b does not take over"
+wait_until 20 has b WatchdogUSec 1h || fail "b does not take over"
 check "b holds the lock" inside lokt exists --mount /mnt/a scheduler
 inside systemctl reset-failed b
 check "a break" inside lokt unlock --mount /mnt/a --force scheduler
