@@ -20,7 +20,8 @@ struct cron_candidate {
 };
 
 /* Returns a note that says why the line must stay unchanged, or NULL. Call it first with only `line` set. Call
- * it again with all members once the job has a name, to check the guarded command's length and the mount's declarations. */
+ * it again with all members once the job has a name, to check the guarded command's length and the mount's declarations.
+ * The note is valid until str_release(). */
 const char *objection_find(const struct cron_candidate *candidate);
 
 /* Returns true if the command contains the word lokt, loktfs, --trouble or chat-alert.sh. */
