@@ -56,6 +56,16 @@ told "line 4 may still overlap"
 told "a job with --shared may overlap"
 told "line 4 has a ';'"
 
+for command in 'curl -s URL' '/usr/bin/curl -sofile URL' 'curl --fail-early URL' 'curl URL && rm -f a' 'curl -f URL && curl URL'; do
+	becomes "@daily $command" "@daily guard curl 30h -c '$command'"
+	told "line 4 has curl without -f"
+done
+for command in 'curl -fsS URL' 'curl -sSLf URL' 'curl URL --fail' 'curl --fail-with-body URL' 'curl -f a;curl -f b' 'job >curl.log'; do
+	convert "@daily $command"
+	told "converted 1 line"
+	refute "a note about $command" grep 'without -f' said
+done
+
 convert '@reboot lokt mount' A=1 '0 3 * * * job' A=2 '0 9 * * * job' A=1 '0 15 * * * job'
 same "jobs with equal variables, and their merged watch" "2 2" "$(names) $(grep -c 'after 15h' new)"
 refute "a warning although the crontab mounts" grep 'after a reboot' said
