@@ -13,7 +13,7 @@ install /dev/stdin srv/job <<'END'
 echo "${0##*/} $* $PGPASSWORD" >>ran
 echo data
 echo notice >&2
-case $0 in */stop.sh | */start.sh) exit 0 ;; esac
+case $0 in */"$BROKEN") exit 5 ;; */stop.sh | */start.sh) exit 0 ;; esac
 while [ -e slow ]; do sleep 0.05; done
 exit "$STATUS"
 END
@@ -73,6 +73,27 @@ alone() {
 	same "the runs" 1 "$(wc -l <work/ran)"
 }
 
+# semicolon: whichever step of the recipe for ';' fails, all steps run, and the job fails with the first failed step's code.
+semicolon() {
+	local line name broken status wanted
+	line=$(convert "SHELL=$SHELL" "$(grep '^0.*/stop.sh' section)")
+	name=$(grep -oP ' guard \K\S+' <<<"$line") || fail "the recipe is not converted: $(<said)"
+	while read -r -u 7 broken status wanted; do
+		rm -f work/ran
+		BROKEN=$broken STATUS=$status env -C work "$SHELL" -c "${line#0 2 \* \* \* }" >/dev/null 2>&1
+		same "the exit code in $SHELL if $broken fails and save.sh has $status" "$wanted" $?
+		same "its steps" "stop.sh save.sh start.sh" "$(xargs <work/ran)"
+		code 0 wait "$name"
+		code $((wanted ? 2 : 0)) jobs --trouble "$name"
+	done 7<<-'END'
+		stop.sh 0 5
+		save.sh 0 5
+		start.sh 0 5
+		start.sh 3 3
+		nothing 0 0
+	END
+}
+
 steps() {
 	local old new count=0 at='0 2 * * * ' guard="$LOKT guard own --try --close --overdue-after 30h"
 	while read -r -u 7 _ old && read -r -u 7 new; do
@@ -82,6 +103,8 @@ steps() {
 		count=$((count + 1))
 	done 7< <(grep -A 1 --no-group-separator '^# [0*]' section)
 	same "the section's examples" 6 $count
+	semicolon
+	SHELL=/bin/bash semicolon
 
 	noted "$at cronic job 'a  b'" "$at cronic $guard -c 'job '\"'\"'a  b'\"'\"''"
 	noted "$at job 2>&1 | grep -v ." "$at $guard -c 'job' 2>&1 | grep -v ."
