@@ -44,9 +44,10 @@ refute "etcd without a user" admin 'env -u ETCDCTL_USER etcdctl get lokt/'
 
 # ---- a single host becomes the first host ----
 check "a single host" admin 'lokt mount; lokt lock moved 1h; echo data >/mnt/lokt/files/f'
-follow 'lokt freeze @all'
+follow 'lokt status --hosts' '/^install /!d'
+follow 'lokt freeze @all' "$brief"
+check "the moved host stops" inside lokt unmount
 follow 'lokt status --hosts' "$brief"
-follow 'lokt import'
 check "it is unmounted" inside lokt unmount
 block '[Service]' | sed "$brief" | install -Dm 644 /dev/stdin "$G/etc/systemd/system/loktfs@mnt-lokt.service.d/override.conf"
 check "the unit starts" admin 'systemctl daemon-reload; systemctl enable --now loktfs@mnt-lokt'

@@ -12,7 +12,7 @@ trap 'umount -l /mnt/lokt 2>/dev/null' EXIT
 
 # follow OPTION: runs the page's recipe in $shell, and prints its exit code. It prints nothing if a terminal closes.
 follow() {
-	"$MANUAL" block "$page" 'mv lokt.new' | sed "s/ --boot//; s/cluster=prod[^ ]*/$1/; s/-o user=[^ ]*//" >recipe
+	"$MANUAL" block "$page" 'lokt freeze @all' | sed "s/ --boot//; s/cluster=prod[^ ]*/$1/; s/-o user=[^ ]*//" >recipe
 	case $shell in
 	*-i) echo 'echo $? >&3' | cat recipe - | $shell 3>&1 >said 2>&1 ;;
 	*) $shell recipe >said 2>&1 && echo 0 || echo $? ;;
@@ -26,7 +26,6 @@ old_mount_start() {
 	rm -f lokt.json
 	code 0 mount
 	code 0 lock db 9h
-	code 0 freeze @all 1h
 }
 
 for page in lokt.1 lokt-cluster.7; do
