@@ -25,6 +25,8 @@ guest_unit simple.service '[Service]' 'ExecStart=lokt guard simple -- /srv/job s
 guest_unit retried.service '[Service]' Restart=on-failure 'ExecStart=lokt guard retried -- /srv/job retried'
 guest_unit wrapped@.service '[Service]' 'ExecStart=sh -c "lokt guard wrapped -- /srv/job wrapped; true"'
 guest_unit manual.service '[Service]' Type=oneshot 'ExecStart=lokt guard manual -- /srv/job manual'
+guest_unit runner.service '[Service]' Restart=always 'ExecStart=perl -e "system qw(lokt guard runner -- /srv/job runner)"'
+guest_unit script.service '[Service]' 'ExecStart=sh -c "lokt guard script -- /srv/job script; true"'
 guest_unit plain.service '[Service]' 'ExecStart=lokt guard plain -- /srv/job plain'
 guest_unit delayed.service '[Service]' Restart=always 'ExecStart=lokt guard delayed -- /srv/job delayed'
 guest_boot || skip "systemd-nspawn cannot boot here: $(tail -n 1 "$T/daemon.log")"
@@ -37,19 +39,20 @@ pids() {
 	done
 }
 
-job_names=(oneshot simple retried wrapped manual)
+job_names=(oneshot simple retried wrapped manual runner transient)
 check "the install" inside dpkg -i /new.deb
 check "the mount" inside lokt mount
-check "the units start" inside systemctl start --no-block manual plain {oneshot,simple,retried,'wrapped@a\x2db',delayed}.timer
-wait_until 20 pids "${job_names[@]}" plain delayed >/dev/null || fail "the jobs do not run"
+check "the units start" inside systemctl start --no-block manual runner script plain {oneshot,simple,retried,'wrapped@a\x2db',delayed}.timer
+check "a job by hand" inside systemd-run -q lokt guard transient -- /srv/job transient
+wait_until 20 pids "${job_names[@]}" script plain delayed >/dev/null || fail "the jobs do not run"
 before=$(pids "${job_names[@]}")
-rm "$G"/srv/{plain,delayed}.pid
+rm "$G"/srv/{script,plain,delayed}.pid
 
 check "the upgrade" inside dpkg -i /new.deb
 # needrestart would wait for ever if it restarted a oneshot job.
 inside timeout 60 needrestart -l -r a >said 2>&1 || fail "needrestart does not finish: $(<said)"
 refute "needrestart warns of our file: $(<said)" grep -q ' line [0-9]' said
-wait_until 20 pids plain delayed >/dev/null || fail "the services are not restarted: $(<said)"
+wait_until 20 pids script plain delayed >/dev/null || fail "the services are not restarted: $(<said)"
 same "the jobs' pids" "$before" "$(pids "${job_names[@]}")"
 # shellcheck disable=SC2086 # process ids
 check "the jobs still run" inside kill -0 $before
