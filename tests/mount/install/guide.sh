@@ -2,7 +2,7 @@
 # suites: once
 # Every block of the guide runs as it stands and prints what the guide shows, for an ordinary user and for root.
 # harness/transcript.py has the rules. readme.sh and root-install.sh run tools/install and lokt cron, and first-day.sh the timer.
-# guide-lock-files.sh protects and clears the mount point.
+# guide-lock-files.sh protects and clears the mount point, and guide-ssh.sh runs the line for ssh.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
@@ -12,7 +12,7 @@ guide=$T/guide.md
 sed "/^## A watched cron job/r $lib_tree/tools/docs/lokt-jobs.7.md" "$lib_tree/tools/docs/README.md" >"$guide"
 # A job in the background is a stand-in, so that no check depends on the time. boot.sh tests --boot.
 # The crontab's line runs too, so the board has one more run of the backup.
-rules=(--skip 'tools/install|systemctl --user|crontab -l|/etc/cron.d|d=DIR|chattr|rm -rf' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
+rules=(--skip '^ssh |tools/install|systemctl --user|crontab -l|/etc/cron.d|d=DIR|chattr|rm -rf' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
 	--replace ' --boot(\n.*)\nIt comes back.*' '\1' --replace '(backup +ok +)\.' '\1..')
 # The guide shows a terminal, where `declare` leaves out the columns that are empty.
 rules+=(--replace '(--group web\n.*FREEZE)\n(.*)' '\1 SLOTS OVERDUE\n\2 - -' --replace '(SLOTS)\n(.*)' '\1 OVERDUE\n\2 -')
@@ -32,7 +32,7 @@ follow() {
 	count=$(env -C "$home" -u XDG_STATE_HOME -u LOKT_OWNER -u LOKT_AGENT_ID HOME="$home" PATH="$home/.local/bin:$PATH" \
 		TMPDIR="$T" PYTHONUTF8=1 BRANCH=feature/login BUILD_ID=7 python3 "$lib_tree/tests/harness/transcript.py" "$guide" "${rules[@]}" \
 		"${@:2}") || fail "the guide is wrong for $1"
-	same "the commands in the guide" 131 "$count"
+	same "the commands in the guide" 132 "$count"
 }
 
 # The sentences name flags too.
