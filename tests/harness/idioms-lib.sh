@@ -11,11 +11,13 @@ lib_acquires+='|(>|mkdir )[^ ]*/(freezes|run)/|(> *|=)[^ ]*leases/'
 idioms=() origins=()
 
 # idiom_add ORIGIN TEXT: adds an idiom. If it has no work, `job` follows the line that takes its lease, or else its end.
+# The work of a move to another mount is all from its export to its import, which move-recipes.sh runs.
 idiom_add() {
 	local text
 	text=$(sed -E "s,^([0-9*/-]+ +){5},,; s,^ExecStart=,,; s,^\[ .*date .* && ,,
 		s,[^ ]*/bin/lokt,lokt,; s,^sudo ,,; s, +# .*,,; s,(~/\.local)?/mnt/lokt,$M,g
-		s,(\./|/srv/)[a-z.]+|\.\.\.|\bJOB\b|systemctl [a-z]+|make$|echo (it works|my turn)|sleep [0-9]+,job,g; s, --mount ~/trial,," <<<"$2")
+		s,(\./|/srv/)[a-z.]+|\.\.\.|\bJOB\b|systemctl [a-z]+|make$|echo (it works|my turn)|sleep [0-9]+,job,g; s, --mount ~/trial,,
+		/^ +lokt export /,/^ +lokt import /c job &&" <<<"$2")
 	if [[ ! $text =~ (^|[[:space:]\'])job($|[[:space:]\'\;]) ]]; then
 		if [[ $text = *leases/* ]]; then text=$(sed '0,/>.*/s//&\njob/' <<<"$text"); else text+=$'\njob'; fi
 	fi

@@ -24,5 +24,6 @@ while read -r line; do
 	eval "${line/JOB/'true && ./restart'}" </dev/null
 	same "the exit code of $line" 5 $?
 	check "the second command of $line runs under the lock" test -e seen
-	code 5 last deploy
+	code 2 last deploy
+	told "exit 5"
 done <taught

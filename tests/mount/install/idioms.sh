@@ -54,7 +54,8 @@ exit "${CODE:-0}"
 END
 printf '#!/bin/sh\n[ "$1" != mount ] && exec ${CUT:+timeout $CUT} "%s" "$@"\n' "$LOKT" >bin/lokt
 printf '#!/bin/sh\nexit 1\n' >bin/systemctl # no idiom may reach the real one
-printf '#!/bin/sh\n' >bin/git
+printf '#!/bin/sh\n' | tee bin/systemd-notify >bin/git
+printf '#!/bin/sh\nshift 2\nexec sh -c "$*"\n' >bin/ssh # after -tt HOST
 chmod +x bin/*
 ln -s m/{locks,leases,freezes,run} .
 ln -s m a
@@ -297,7 +298,7 @@ same "the idioms of each file" "$(
 		1 examples/cron.sh
 		3 examples/deploy.sh
 		3 fs/files/views/readme.txt
-		28 tools/docs/README.md
+		30 tools/docs/README.md
 		3 tools/docs/lokt-cluster.7.md
 		1 tools/docs/lokt-guard.7.md
 		22 tools/docs/lokt-jobs.7.md
@@ -305,7 +306,7 @@ same "the idioms of each file" "$(
 		20 tools/docs/lokt.5.md
 	END
 )" "$(printf '%s\n' "${origins[@]}" | sort | uniq -c | sed 's/^ *//')"
-same "those that take something, and those with files alone" "86 32" "${#takers[@]} $alone"
+same "those that take something, and those with files alone" "88 32" "${#takers[@]} $alone"
 
 # ---- refusals, and the end of the mount ----
 
