@@ -17,6 +17,13 @@ cp "$package" "$G/new.deb"
 
 # shellcheck disable=SC2016 # the job's shell expands it
 printf '#!/bin/sh\necho $$ >/srv/$1.pid\nexec sleep 1d\n' | install -D /dev/stdin "$G/srv/job"
+# A runner behind a script, which passes a stop on to the job.
+install /dev/stdin "$G/srv/agent" <<'END'
+#!/bin/sh
+trap 'kill "$(cat /srv/agent.pid)"' TERM
+perl -e 'system qw(lokt guard agent -- /srv/job agent)' &
+wait
+END
 for timer in oneshot simple retried 'wrapped@a\x2db' delayed; do
 	guest_unit "$timer.timer" '[Timer]' OnActiveSec=0 AccuracySec=1ms
 done
@@ -26,6 +33,7 @@ guest_unit retried.service '[Service]' Restart=on-failure 'ExecStart=lokt guard 
 guest_unit wrapped@.service '[Service]' 'ExecStart=sh -c "lokt guard wrapped -- /srv/job wrapped; true"'
 guest_unit manual.service '[Service]' Type=oneshot 'ExecStart=lokt guard manual -- /srv/job manual'
 guest_unit runner.service '[Service]' Restart=always 'ExecStart=perl -e "system qw(lokt guard runner -- /srv/job runner)"'
+guest_unit agent.service '[Service]' KillMode=process 'ExecStart=/srv/agent'
 guest_unit script.service '[Service]' 'ExecStart=sh -c "lokt guard script -- /srv/job script; true"'
 guest_unit plain.service '[Service]' 'ExecStart=lokt guard plain -- /srv/job plain'
 guest_unit delayed.service '[Service]' Restart=always 'ExecStart=lokt guard delayed -- /srv/job delayed'
@@ -39,10 +47,11 @@ pids() {
 	done
 }
 
-job_names=(oneshot simple retried wrapped manual runner transient)
+job_names=(oneshot simple retried wrapped manual runner agent transient)
 check "the install" inside dpkg -i /new.deb
 check "the mount" inside lokt mount
-check "the units start" inside systemctl start --no-block manual runner script plain {oneshot,simple,retried,'wrapped@a\x2db',delayed}.timer
+check "the units start" inside systemctl start --no-block manual runner agent script plain \
+	{oneshot,simple,retried,'wrapped@a\x2db',delayed}.timer
 check "a job by hand" inside systemd-run -q lokt guard transient -- /srv/job transient
 wait_until 20 pids "${job_names[@]}" script plain delayed >/dev/null || fail "the jobs do not run"
 before=$(pids "${job_names[@]}")
