@@ -52,6 +52,6 @@ refute "the state is left" test -e "$G/var/lib/lokt"
 check "a new install" inside dpkg -i /new.deb
 inside lokt mount --boot 2>said >/dev/null || fail "$(<said)"
 told "-o $options"
-check "that advice" inside sh -ec "$(sed 's/.*again: //' said)"
+check "that advice" inside sh -ec "$(sed -n 's/.*with them again: //p' said)"
 check "a lease" inside lokt lock again
 same "its TTL" 420000 "$(inside jq .holder.ttl_ms /mnt/lokt/status/again.json)"
