@@ -24,7 +24,7 @@ code 0 guard b+a --slots 2 -- "${inner[@]}" a+b --slots 2 -- "${show[@]}"
 ran "0 0 "
 code 0 guard a+b -- "${inner[@]}" b -- "${show[@]}"
 ran "none "
-code 0 guard x -- "${inner[@]:1}" x -o -- sh -c 'echo "fd=${LOKT_FD-}"; ls -l /proc/$$/fd | grep -c locks/x || :'
+code 0 guard x -- "${inner[@]:1}" x -o -- sh -c 'echo "fd=${LOKT_FD-}"; ls -l /proc/$$/fd >fds && grep -c locks/x fds || :'
 same "--close withholds the ancestor's descriptor" $'fd=\n0' "$(<"$T/said")"
 code 5 guard x -- "${inner[@]:1}" x -- sh -c 'exit 5'
 code 0 guard x --reenter -- "${show[@]}"
