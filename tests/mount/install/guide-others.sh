@@ -17,6 +17,7 @@ for job in {deploy,hotfix,migrate,search,rebuild,backup,mirror,dump,photos,rotat
 	printf '#!/bin/sh\nbasename "$0" .sh >>ran\n' | install /dev/stdin "$job"
 done
 printf '#!/bin/sh\n' | install /dev/stdin bin/git # guide-truth.sh has the real one
+printf '#!/bin/sh\n' | install /dev/stdin bin/systemd-notify # services.sh has the real one
 printf '#!/bin/sh\necho upgrade >>ran\nexit "$(cat gate)"\n' | install /dev/stdin upgrade.sh
 
 # recipe TEXT: prints the guide's first statement that begins so, with its further lines. It leaves out enclosing parentheses.
@@ -157,12 +158,12 @@ done
 
 # ---- a service waits for another user's ----
 mapfile -t entries < <(lines ExecStart= | grep -v -e --try)
-same "services" 2 ${#entries[@]}
+same "services" 3 ${#entries[@]}
 for line in "${entries[@]}"; do
 	hold_name "$line"
 	waits 1 "$bob" "$line"
 	let_go "$holder"
-	ran_is "$line" "${line##*/}"
+	ran_is "$line" "$(tr -d "'" <<<"${line##*/}")"
 done
 
 # declares TEXT [EDIT]: root runs the guide's declaration that begins so.
