@@ -82,6 +82,8 @@ stories() {
 	check "the stop" ctl stop "$unit"
 	rm "$G/disk"
 	command_begin "exec $as lokt mount $point"
+	# If a stop kills an earlier ExecStartPre=-, systemd still runs the next one, and would wait for the disk in it.
+	wait_until 20 inside pgrep -f '^sh -c until ' || fail "the unit does not wait for its disk"
 	cancel TERM
 	wait_until 10 eval '! ctl show -p ActiveState "$unit" | grep -q activating' || fail "a stopped unit goes on"
 	: >"$G/disk"
