@@ -1,17 +1,24 @@
 /* See message.h. */
 #include "message.h"
 
+#include <limits.h>
 #include <pthread.h>
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/ioctl.h>
 #include <syslog.h>
 #include <time.h>
+#include <unistd.h>
 
+#include "core/base/text.h"
+#include "core/base/wrap.h"
 #include "thread.h"
 
-#define QUEUE_MAX 256 /* messages that wait to be written */
+#define PREFIX "loktfs: "
+#define WRAPPED_MAX (8 * PATH_MAX) /* no message names that many paths */
+#define QUEUE_MAX 256              /* messages that wait to be written */
 
 static bool background;
 
@@ -39,13 +46,34 @@ void message_limit_wait(uint64_t patience_ns)
 	queue.patience_ns = patience_ns;
 }
 
+__attribute__((format(printf, 2, 0))) static void wrapped_write(
+	size_t columns, const char *format, va_list args)
+{
+	char line[WRAPPED_MAX] = PREFIX;
+	struct text lines = {0};
+
+	vsnprintf(line + strlen(PREFIX), sizeof(line) - strlen(PREFIX), format, args);
+	message_wrap(&lines, line, columns, 0);
+	if (lines.failed)
+		fprintf(stderr, "%s\n", line);
+	else
+		fwrite(lines.data, 1, lines.len, stderr);
+	text_finish(&lines);
+}
+
 __attribute__((format(printf, 2, 0))) static void line_vwrite(
 	int priority, const char *format, va_list args)
 {
+	struct winsize size = {0};
+
 	if (background) {
 		vsyslog(priority, format, args);
+	} else if (priority == LOG_INFO && isatty(STDERR_FILENO)) {
+		return;
+	} else if (ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0) {
+		wrapped_write(size.ws_col, format, args);
 	} else {
-		fputs("loktfs: ", stderr);
+		fputs(PREFIX, stderr);
 		vfprintf(stderr, format, args);
 		fputc('\n', stderr);
 	}

@@ -11,8 +11,10 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "core/base/text.h"
 #include "core/base/utf8.h"
 #include "core/base/word.h"
+#include "core/base/wrap.h"
 
 #define WIDTH_DEFAULT 80
 
@@ -56,20 +58,58 @@ bool text_append_whole(char *text, size_t room, const char *format, ...)
 	return fits;
 }
 
+void message_print(FILE *stream, size_t indent, const char *message)
+{
+	struct winsize size = {0};
+	struct text lines = {0};
+	const int earlier = errno;
+
+	ioctl(fileno(stream), TIOCGWINSZ, &size);
+	errno = earlier;
+	message_wrap(&lines, message, size.ws_col, indent);
+	if (lines.failed)
+		fprintf(stream, "%s\n", message);
+	else
+		fwrite(lines.data, 1, lines.len, stream);
+	text_finish(&lines);
+}
+
+__attribute__((format(printf, 3, 0))) static void message_format(
+	FILE *stream, const char *prefix, const char *format, va_list args)
+{
+	char *text, *message = NULL;
+
+	if (vasprintf(&text, format, args) >= 0) {
+		if (asprintf(&message, "%s%s", prefix, text) < 0)
+			message = NULL;
+		free(text);
+	}
+	if (message) {
+		text_clean(message);
+		message_print(stream, 0, message);
+	} else {
+		fputs("lokt: out of memory\n", stderr);
+	}
+	free(message);
+}
+
 void say(const char *format, ...)
 {
-	char *text = NULL;
+	va_list args;
+
+	output_flush();
+	va_start(args, format);
+	message_format(stderr, "lokt: ", format, args);
+	va_end(args);
+}
+
+void say_result(const char *format, ...)
+{
 	va_list args;
 
 	va_start(args, format);
-	if (vasprintf(&text, format, args) < 0)
-		text = NULL;
+	message_format(stdout, "", format, args);
 	va_end(args);
-	if (text)
-		text_clean(text);
-	output_flush();
-	fprintf(stderr, "lokt: %s\n", text ? text : "out of memory");
-	free(text);
 }
 
 bool hints_are_wanted(void)

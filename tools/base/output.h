@@ -28,8 +28,15 @@ void text_append(char *text, size_t room, const char *format, ...)
 bool text_append_whole(char *text, size_t room, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
-/* Prints "lokt: …" as one cleaned line to standard error. */
+/* Prints a message that is safe to print, and a newline. It wraps the message if `stream` is a terminal that is too narrow for
+ * it. core/base/wrap.h explains `indent`, and how a message offers a command. */
+void message_print(FILE *stream, size_t indent, const char *message);
+
+/* Cleans a message, and prints it after "lokt: " to standard error, as message_print() does. */
 void say(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
+/* Does the same on standard output, without the prefix. It is for a sentence that reports what a command has done. */
+void say_result(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /* Returns true if standard error is a terminal. A command that succeeds prints guesses and hints only then, since cron mails
  * all that a job prints. */

@@ -247,7 +247,7 @@ static void lock_report(const struct wish *wish, const struct lease *lease)
 	if (line && wish->json)
 		fputs(lease->line, stdout);
 	else if (line && !wish->quiet)
-		printf("%s is leased to %s for %s%s\n", names_text(line), holder.owner,
+		say_result("%s is leased to %s for %s%s", names_text(line), holder.owner,
 			duration_text(json_int(line, "ttl_ms", 0)),
 			str_opt(", ", slots_text(&holder)));
 	cJSON_Delete(line);

@@ -267,7 +267,7 @@ static int holders_break(const struct wish *wish, const cJSON *status, cJSON *to
 		if (err == 0)
 			cJSON_AddItemToArray(tokens, cJSON_CreateNumber((double)token));
 		if (err == 0 && !wish->json)
-			printf("broken: %s%s was %s\n", wish->target.name,
+			say_result("broken: %s%s was %s", wish->target.name,
 				json_true(status, "deleted") ? " (removed)" : "", text);
 	}
 	return CODE_OK;
@@ -294,7 +294,7 @@ static int cooldown_break(const struct wish *wish, const cJSON *status, bool *cl
 		return refusal_say(&target->mount, DEED_HOLD, target->name, err, 0);
 	*cleared = err == 0;
 	if (err == 0 && !wish->json)
-		printf("cleared: %s was %s\n", target->name, text);
+		say_result("cleared: %s was %s", target->name, text);
 	return CODE_OK;
 }
 

@@ -9,6 +9,9 @@
 #include "base/commands.h"
 #include "base/json_exact.h"
 #include "base/output.h"
+#include "base/str.h"
+
+#define HEAD_COLUMNS 19 /* a finding's level and subject, as in "note  allow_other  " */
 
 static const struct {
 	const char *word, *colour;
@@ -50,6 +53,14 @@ static size_t level_count(const struct doctor *doctor, enum level level)
 	return count;
 }
 
+/* Scripts read "1 notes" in a pipe, so only a terminal gets the singular. */
+static const char *count_text(const struct doctor *doctor, enum level level, const char *noun)
+{
+	const size_t count = level_count(doctor, level);
+
+	return str("%zu %s%s", count, noun, output_width() > 0 ? str_plural((int64_t)count) : "s");
+}
+
 static void lines_print(const struct doctor *doctor)
 {
 	bool colour = output_colour(stdout);
@@ -57,12 +68,12 @@ static void lines_print(const struct doctor *doctor)
 	for (size_t i = 0; i < doctor->count; i++) {
 		const struct finding *finding = &doctor->findings[i];
 
-		printf("%s%-4s%s  %-11s  %s%s%s\n", colour ? levels[finding->level].colour : "",
-			levels[finding->level].word, colour ? "\033[0m" : "", finding->about,
-			finding->what, *finding->todo ? " — " : "", finding->todo);
+		printf("%s%-4s%s  %-11s  ", colour ? levels[finding->level].colour : "",
+			levels[finding->level].word, colour ? "\033[0m" : "", finding->about);
+		message_print(stdout, HEAD_COLUMNS, str_join(" — ", finding->what, finding->todo));
 	}
-	printf("%zu ok, %zu notes, %zu warnings, %zu failed\n", level_count(doctor, LEVEL_OK),
-		level_count(doctor, LEVEL_NOTE), level_count(doctor, LEVEL_WARN),
+	printf("%zu ok, %s, %s, %zu failed\n", level_count(doctor, LEVEL_OK),
+		count_text(doctor, LEVEL_NOTE, "note"), count_text(doctor, LEVEL_WARN, "warning"),
 		level_count(doctor, LEVEL_FAIL));
 }
 

@@ -247,7 +247,7 @@ static bool board_print(
 	if (more > 0)
 		printf("%zu more: %s jobs --all\n", more, advice_lokt());
 	if (rows->count > 0 && rows->all->trouble && terminal)
-		printf("To see the cause: %s why %s\n", advice_lokt(), rows->all->name);
+		say_result("To see the cause: %s why %s", advice_lokt(), rows->all->name);
 	return true;
 }
 

@@ -98,7 +98,7 @@ static void messages_relay(struct sample *sample, int messages)
 	lseek(messages, 0, SEEK_SET);
 	lines_init(&lines, messages);
 	while (lines_next(&lines, &line, &len) > 0) {
-		fprintf(stderr, "%s\n", line);
+		message_print(stderr, 0, line);
 		if (strncmp(line, PREFIX, strlen(PREFIX)) == 0)
 			line += strlen(PREFIX);
 		text_append(sample->said, SAMPLE_SAID, "%s%s", *sample->said ? "; " : "", line);

@@ -218,7 +218,7 @@ static void journal_repeat(const struct unit_attempt *attempt, struct timespec s
 		const bool is_warning = strstr(line, WAS_SERVED) && !strstr(line, "cannot mount");
 
 		if (is_warning && started && !(attempt->chosen && strstr(line, NOW_USES)))
-			fprintf(stderr, "%s\n", line);
+			message_print(stderr, 0, line);
 		else if (!is_warning && *line)
 			cause = line;
 	}

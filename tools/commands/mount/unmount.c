@@ -89,7 +89,7 @@ static int locks_print(const struct mount *mount, const cJSON *status, bool in_u
 		const char *text = frozen ? freeze_text(freeze, true) : obstacle_text(lock);
 
 		if (*text && count++ < SHOWN)
-			printf("%s is %s\n", json_text(lock, "name"), text);
+			say_result("%s is %s", json_text(lock, "name"), text);
 	}
 	if (count > SHOWN)
 		printf("and %d more\n", count - SHOWN);
@@ -116,7 +116,7 @@ static int files_print(const struct mount *mount)
 			reasons_ask(&reasons, &target) != 0)
 			continue;
 		if (reasons.lockfile.use == USE_LIVE && ++count)
-			printf("%s is in use: %s\n", target.name, reasons.lockfile.because);
+			say_result("%s is in use: %s", target.name, reasons.lockfile.because);
 		reasons_finish(&reasons);
 	}
 	if (tree)
@@ -203,13 +203,15 @@ static void end_print(const char *point, int left, int watched)
 	char known[PATH_MAX], word[WORD_QUOTED];
 
 	word_quote(word, own_point_spell(known, point));
-	text_clean(known);
-	printf("%s is unmounted", known);
 	if (left)
-		printf("; what still lasts of this comes back with: lokt mount %s", word);
+		say_result(
+			"%s is unmounted; what still lasts of this comes back with: lokt mount %s",
+			known, word);
 	else if (watched)
-		printf("; its watches come back with: lokt mount %s", word);
-	putchar('\n');
+		say_result(
+			"%s is unmounted; its watches come back with: lokt mount %s", known, word);
+	else
+		say_result("%s is unmounted", known);
 	if (watched && hints_are_wanted())
 		say("this mount watched %d job%s; "
 		    "another mount watches a job only after its next start there, or after lokt export and lokt import",

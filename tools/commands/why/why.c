@@ -68,7 +68,7 @@ static void troubles_print(const struct mount *mount)
 	for (size_t i = 0; i < trouble.rows.count; i++)
 		prose("%s\n", job_trouble_text(&trouble.rows.all[i]));
 	if (trouble.rows.count > 0)
-		printf("To see the cause: %s why %s\n", advice_lokt(), trouble.rows.all->name);
+		say_result("To see the cause: %s why %s", advice_lokt(), trouble.rows.all->name);
 	trouble_finish(&trouble);
 	cJSON_Delete(status);
 }
