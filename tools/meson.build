@@ -18,7 +18,7 @@ lokt_sources = files(
   'commands/exists.c', 'commands/freeze.c', 'commands/guess.c', 'commands/lock.c', 'commands/lokt.c', 'commands/name.c',
   'commands/prime.c', 'commands/renew.c', 'commands/unlock.c',
   'commands/acquire/acquire.c', 'commands/acquire/overdue.c', 'commands/acquire/private.c', 'commands/acquire/reason.c',
-  'commands/acquire/requeue.c',
+  'commands/acquire/requeue.c', 'commands/acquire/teller.c',
   'commands/audit/audit.c', 'commands/audit/since.c', 'commands/audit/verify.c',
   'commands/cron/conversion.c', 'commands/cron/cron.c', 'commands/cron/cron_account.c', 'commands/cron/cron_managers.c',
   'commands/cron/cron_paths.c', 'commands/cron/cron_schedule.c', 'commands/cron/cron_undo.c', 'commands/cron/crontab.c',

@@ -29,6 +29,7 @@ INTERPRETERS = {"sh": "bash -c", "bash": "bash -c", "crontab": "sh -c", "python"
 MASKS = [
     (r"pid \d+", "pid N"),
     (r"--token \d+", "--token N"),
+    (r", with nobody ahead of you$", ""),  # the page shows a terminal, and this shell has none
     (r"uid \d+ on \S+", "uid N on HOST"),
     (r"(\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d(\.\d+Z)?", "TIME"),
     (r"(?<=for )(\d+) min$", r"\1-min"),  # the command line gave this duration
@@ -136,7 +137,7 @@ class Shell:
             code = self.code()
         else:
             self.type(command)
-            if is_interrupted or (wanted and wanted[-1].endswith("; waiting")):
+            if is_interrupted or (wanted and "; waiting" in wanted[-1]):
                 self.wait("it prints something else", self.is_as_wanted, TRIES // 6)
                 if is_interrupted:
                     self.interrupt()

@@ -4,7 +4,6 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include <sys/types.h>
 
 #include "cooldown.h"
 #include "obstacle.h"
@@ -30,9 +29,5 @@ bool refusal_is_held(int err);
 
 /* Reports that the daemon is too old for the flags of a request for `names`. Returns CODE_ERROR. */
 int refusal_say_old(const struct mount *mount, const char *names);
-
-/* Reports what blocks the process `waiter`, which waits for `request`. */
-void waiting_say(
-	const struct mount *mount, enum deed deed, const struct request *request, pid_t waiter);
 
 #endif

@@ -1,8 +1,12 @@
-/* Prints a message about what blocks a command that is waiting for a lock. See waiting_say() in refusal.h. */
+/* See waiting.h. */
+#include "waiting.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
 
 #include "client/cluster.h"
 #include "base/json.h"
@@ -11,11 +15,17 @@
 #include "client/mount/mount.h"
 #include "base/output.h"
 #include "client/proc/process.h"
-#include "refusal.h"
+#include "base/str.h"
 #include "client/mount/request.h"
 
-/* Takes the waiter itself, and all behind it, out of a queue: they are not in its way. */
-static void queue_cut(cJSON *status, pid_t waiter)
+#define FRONT 3 /* so many waiters renew their notice, so that a crowd does not flood a terminal */
+#define QUIET_S 10 /* the least time between two notices */
+#define LOOK_S 2   /* after that, how often the front of the queue looks for a new holder */
+#define PAUSE_MAX_S 300
+
+/* Takes the waiter itself, and all behind it, out of a queue: they are not in its way. Returns false if the queue does not have
+ * the waiter's pid, as in a container. */
+static bool queue_cut(cJSON *status, pid_t waiter)
 {
 	cJSON *waiters = cJSON_GetObjectItemCaseSensitive(status, "waiters");
 	int before = 0;
@@ -25,8 +35,41 @@ static void queue_cut(cJSON *status, pid_t waiter)
 			break;
 		before++;
 	}
+	const bool found = before < cJSON_GetArraySize(waiters);
+
 	while (cJSON_GetArraySize(waiters) > before)
 		cJSON_DeleteItemFromArray(waiters, before);
+	return found;
+}
+
+/* Returns the words for the waiter's place in a queue that queue_cut() has cut. Mail and logs do not get them. */
+static const char *place_text(const struct waiting *waiting, const cJSON *status, bool found)
+{
+	const int ahead = lock_of(status).ahead;
+
+	if (!waiting->news || !found)
+		return "";
+	return ahead > 0 ? str(", with %d ahead of you", ahead) : ", with nobody ahead of you";
+}
+
+/* Returns true if a notice is due, and plans the next look. A look reads the whole queue, so a waiter looks the more rarely the
+ * further back it is. Then the looks of a long queue cost little more than those of a short one. */
+static bool news_update(struct waiting_news *news, const cJSON *status, bool found)
+{
+	const int ahead = lock_of(status).ahead - !found;
+	uint64_t holders = 0;
+
+	json_each(holder, status, "holders")
+		holders = holders * 31 + (uint64_t)json_int(holder, "token", 0);
+	const bool due = !news->told || (ahead < FRONT && holders != news->holders);
+
+	if (due)
+		*news = (struct waiting_news){.told = true, .holders = holders};
+	if (ahead >= FRONT)
+		news->pause_s = (unsigned)MIN(QUIET_S + ahead - FRONT, PAUSE_MAX_S);
+	else
+		news->pause_s = due ? QUIET_S : LOOK_S;
+	return due;
 }
 
 static bool list_has(const cJSON *status, const char *key, pid_t pid)
@@ -47,36 +90,48 @@ static bool is_granted(const cJSON *status, const struct request *request, pid_t
 	return list_has(status, "holders", waiter) && !list_has(status, "waiters", waiter);
 }
 
-/* Says what is in the way of one name; false if nothing is. One's own lease ends only if one gives it back. */
-static bool wait_say(const struct mount *mount, enum deed deed, const struct request *request,
-	const char *name, pid_t waiter)
+/* Prints the notice, in which `text` follows "NAME is". One's own lease ends only if one gives it back. */
+static void notice_say(
+	const struct waiting *waiting, const cJSON *status, const char *text, const char *place)
 {
-	cJSON *status = mount_status(mount, name);
+	const struct request *request = waiting->request;
+	const char *name = json_text(status, "name");
 	struct caller caller;
 
-	if (is_granted(status, request, waiter)) {
+	caller_find(&caller, waiting->mount, request->owner);
+	const cJSON *own = caller_lease(&caller, status);
+
+	if (!own || (!*request->owner && host_is_other(waiting->mount, own)))
+		say("%s is %s; waiting%s", name, text, place);
+	else if (waiting->deed == DEED_LEASE && !request->reenter && *request->owner)
+		say("%s is %s; waiting for the lease of your own label %s%s; to renew that one instead, add --reenter",
+			name, text, caller.owner, place);
+	else
+		say("%s is %s; waiting for your own lease%s%s; release it with: %s unlock %s%s",
+			name, text,
+			waiting->deed == DEED_HOLD && *request->owner ? " (see guard --under-lease)"
+								      : "",
+			place, advice_lokt(), name, str_opt(" --owner ", request->owner));
+}
+
+/* Says what is in the way of one name, if a notice is due. Returns false if nothing is in the way. */
+static bool wait_say(const struct waiting *waiting, const char *name)
+{
+	cJSON *status = mount_status(waiting->mount, name);
+
+	if (is_granted(status, waiting->request, waiting->waiter)) {
 		cJSON_Delete(status);
 		return false;
 	}
-	queue_cut(status, waiter);
-	caller_find(&caller, mount, request->owner);
-	next_runs_note(mount, status, request);
-	const char *text = reason_text(status, request, EAGAIN);
-	const bool found = *text;
-	const cJSON *own = caller_lease(&caller, status);
+	const bool found = queue_cut(status, waiting->waiter);
 
-	if (found && (!own || (!*request->owner && host_is_other(mount, own))))
-		say("%s is %s; waiting", name, text);
-	else if (found && deed == DEED_LEASE && !request->reenter && *request->owner)
-		say("%s is %s; waiting for the lease of your own label %s; to renew that one instead, add --reenter",
-			name, text, caller.owner);
-	else if (found)
-		say("%s is %s; waiting for your own lease%s; release it with: %s unlock %s%s%s",
-			name, text,
-			deed == DEED_HOLD && *request->owner ? " (see guard --under-lease)" : "",
-			advice_lokt(), name, *request->owner ? " --owner " : "", request->owner);
+	next_runs_note(waiting->mount, status, waiting->request);
+	const char *text = reason_text(status, waiting->request, EAGAIN);
+
+	if (*text && (!waiting->news || news_update(waiting->news, status, found)))
+		notice_say(waiting, status, text, place_text(waiting, status, found));
 	cJSON_Delete(status);
-	return found;
+	return *text != '\0';
 }
 
 /* Returns true if this process of this host has the hold: it opened the lock and still has it, or it inherited it. */
@@ -107,34 +162,47 @@ static int64_t ancestor_find(const cJSON *status, pid_t waiter)
 
 /* Returns false if no ancestor holds this name. The mount refuses only a deadlock that is certain, which needs the
  * ancestor's descriptor in the waiter. */
-static bool ancestor_say(const struct mount *mount, enum deed deed, const char *name, pid_t waiter)
+static bool ancestor_say(const struct waiting *waiting, const char *name)
 {
-	cJSON *status = mount_status(mount, name);
-	const int64_t ancestor = ancestor_find(status, waiter);
+	cJSON *status = mount_status(waiting->mount, name);
+	const int64_t ancestor = ancestor_find(status, waiting->waiter);
+	const bool found = queue_cut(status, waiting->waiter);
 
-	queue_cut(status, waiter);
 	if (ancestor)
-		say("%s is %s; waiting, but this command's own ancestor (pid %" PRId64
+		say("%s is %s; waiting%s, but this command's own ancestor (pid %" PRId64
 		    ") holds the lock, and may be waiting for this command%s",
-			name, obstacle_text(status), ancestor,
-			deed == DEED_HOLD
+			name, obstacle_text(status), place_text(waiting, status, found), ancestor,
+			waiting->deed == DEED_HOLD
 				? "; guard --reenter runs under that hold, given the same mode and enough slots"
 				: "");
 	cJSON_Delete(status);
 	return ancestor != 0;
 }
 
-void waiting_say(
-	const struct mount *mount, enum deed deed, const struct request *request, pid_t waiter)
+/* Calls `report` for the request's names, until it returns true for one. Returns false if it never does. */
+static bool names_report(
+	const struct waiting *waiting, bool (*report)(const struct waiting *, const char *))
 {
-	char list[REQUEST_ROOM], *rest = list, *name;
-	bool said = false;
+	char list[REQUEST_ROOM], *rest = list;
 
-	snprintf(list, sizeof(list), "%s", request->names);
-	while (!said && (name = strsep(&rest, "+")))
-		said = ancestor_say(mount, deed, name, waiter);
-	snprintf(list, sizeof(list), "%s", request->names);
-	for (rest = list; !said && (name = strsep(&rest, "+"));)
-		said = wait_say(mount, deed, request, name, waiter);
-	cluster_warn_mount(mount);
+	snprintf(list, sizeof(list), "%s", waiting->request->names);
+	for (const char *name; (name = strsep(&rest, "+"));)
+		if (report(waiting, name))
+			return true;
+	return false;
+}
+
+void waiting_say(const struct waiting *waiting)
+{
+	if (!names_report(waiting, ancestor_say) && !names_report(waiting, wait_say) &&
+		waiting->news)
+		waiting->news->pause_s = QUIET_S;
+	cluster_warn_mount(waiting->mount);
+}
+
+void waiting_renew(const struct waiting *waiting)
+{
+	waiting->news->pause_s = QUIET_S;
+	if (tcgetpgrp(STDERR_FILENO) == getpgrp())
+		names_report(waiting, wait_say);
 }

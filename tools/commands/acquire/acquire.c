@@ -6,8 +6,6 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <string.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/args.h"
@@ -21,70 +19,8 @@
 #include "core/base/guard_flags.h"
 #include "explain/refusal.h"
 #include "client/mount/request.h"
-#include "client/mount/timed_call.h"
-#include "base/sibling.h"
 #include "requeue.h"
-
-#define PATIENCE_MS 1000
-
-struct notice {
-	const struct mount *mount;
-	enum deed deed;
-	const struct request *request;
-	pid_t waiter;
-};
-
-static bool ends_with(pid_t parent)
-{
-	return prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent;
-}
-
-/* Prints the notice, from another process. A timer would interrupt the wait, and later waiters pass an interrupted one. A
- * thread would turn off deadlock detection. */
-static int teller_run(void *data)
-{
-	const struct notice *notice = data;
-	const pid_t self = getpid();
-	pid_t copy;
-
-	if (!ends_with(notice->waiter) || usleep(PATIENCE_MS * 1000) != 0)
-		return 0;
-	copy = _Fork(); /* it needs a heap of its own, and may hang in the mount */
-	if (copy == 0) {
-		descriptors_drop(STDERR_FILENO, -1);
-		if (ends_with(self))
-			waiting_say(notice->mount, notice->deed, notice->request, notice->waiter);
-		_exit(0);
-	}
-	if (copy > 0)
-		waitpid(copy, NULL, 0);
-	for (;;) /* the kernel may reap it at its exit, and its pid must stay its own */
-		pause();
-}
-
-/* As a container's first process, the caller reaps orphans from here on. That setting does not outlast an exec. */
-static void orphans_reap(void)
-{
-	struct sigaction chld;
-
-	if (getpid() == 1 && sigaction(SIGCHLD, NULL, &chld) == 0) {
-		chld.sa_flags |= SA_NOCLDWAIT;
-		sigaction(SIGCHLD, &chld, NULL);
-	}
-}
-
-/* Starts the teller if it is `wanted`. */
-static pid_t teller_start(struct notice *notice, bool wanted)
-{
-	orphans_reap();
-	return wanted ? sibling_start(teller_run, notice) : -1;
-}
-
-static void teller_stop(pid_t teller)
-{
-	if (teller > 0 && kill(teller, SIGKILL) == 0)
-		waitpid(teller, NULL, 0);
-}
+#include "teller.h"
 
 int acquire_check(const struct args *args, struct request *request)
 {
@@ -95,7 +31,8 @@ int acquire_check(const struct args *args, struct request *request)
 		return args_refuse(
 			args, "--ignore-freeze takes a label: 1 to 64 of A-Z a-z 0-9 . _ - :");
 	if (request->shared && request->slots)
-		return args_refuse(args, "--shared and --slots exclude each other");
+		return args_refuse(
+			args, "--shared cannot be combined with --slots; leave out one of them");
 	if (request->take > 1 && !request->slots && !request->adapts)
 		return args_refuse(args, "--take needs the size of the pool; add --slots N");
 	if (request->slots && request->take > request->slots)
@@ -103,9 +40,11 @@ int acquire_check(const struct args *args, struct request *request)
 			"--take %" PRIu64 " can never be granted: it is more than --slots %" PRIu64,
 			request->take, request->slots);
 	if (request->retry_ms && !request->every_ms)
-		return args_refuse(args, "--retry is for a cooldown; add --every DUR");
+		return args_refuse(
+			args, "--retry works only together with --every; add --every DUR");
 	if (request->latest && (request->try || request->timeout_ms == 0))
-		return args_refuse(args, "--latest is for waiters; leave out %s",
+		return args_refuse(args,
+			"--latest works only for a request that waits; leave out %s",
 			request->try ? "--try" : "--timeout 0");
 	return CODE_OK;
 }
@@ -163,18 +102,18 @@ int acquire_idle(struct hold *hold, const struct mount *mount, struct request *r
 int acquire_hold(struct hold *hold, const struct mount *mount, struct request *request, bool quiet)
 {
 	struct requeue requeue = {.mount = mount, .request = request, .quiet = quiet};
-	struct notice notice = {mount, DEED_HOLD, request, getpid()};
-	const pid_t teller = teller_start(&notice, !quiet && !request->try);
+	struct teller teller = {.waiting = {.mount = mount, .deed = DEED_HOLD, .request = request}};
 	const sig_atomic_t stop = true; /* requeue_wanted() decides after an interruption */
 	char text[REQUEST_ROOM];
 	int err;
 
+	teller_start(&teller, !quiet && !request->try);
 	requeue_begin(&requeue);
 	do {
 		request_write(request, text);
 		err = hold_take(hold, mount, text, open_flags(request), &stop);
 	} while (requeue_wanted(&requeue, &err));
-	teller_stop(teller);
+	teller_stop(&teller);
 	return err;
 }
 
@@ -182,15 +121,15 @@ int acquire_lease(struct lease *lease, const struct mount *mount, struct request
 	enum deed deed, bool quiet)
 {
 	struct requeue requeue = {.mount = mount, .request = request, .quiet = quiet};
-	struct notice notice = {mount, deed, request, getpid()};
-	const pid_t teller = teller_start(&notice, !quiet && request->timeout_ms > 0);
+	struct teller teller = {.waiting = {.mount = mount, .deed = deed, .request = request}};
 	int err;
 
+	teller_start(&teller, !quiet && request->timeout_ms > 0);
 	if (request->timeout_ms > 0)
 		requeue_begin(&requeue);
 	do {
 		err = lease_take(lease, mount, request);
 	} while (requeue_wanted(&requeue, &err));
-	teller_stop(teller);
+	teller_stop(&teller);
 	return err;
 }
