@@ -33,7 +33,7 @@ lokt_sources = files(
   'commands/guard/child.c', 'commands/guard/confirm.c', 'commands/guard/courier.c', 'commands/guard/early.c',
   'commands/guard/flags.c', 'commands/guard/grace.c', 'commands/guard/guard.c', 'commands/guard/job.c',
   'commands/guard/last_lines.c', 'commands/guard/margin.c', 'commands/guard/reenter.c', 'commands/guard/relay.c',
-  'commands/guard/renewer.c', 'commands/guard/report.c', 'commands/guard/rewrite.c', 'commands/guard/sublease.c',
+  'commands/guard/renewer.c', 'commands/guard/report.c', 'commands/guard/rewrite.c', 'commands/guard/shell_advice.c', 'commands/guard/sublease.c',
   'commands/guard/supervise.c', 'commands/guard/tail.c', 'commands/guard/warden.c', 'commands/guard/warden_log.c',
   'commands/guard/warden_loop.c', 'commands/guard/watchdog.c', 'commands/guard/witness.c',
   'commands/jobs/cause.c', 'commands/jobs/change.c', 'commands/jobs/clauses.c', 'commands/jobs/jobs.c', 'commands/jobs/print.c',
@@ -59,7 +59,7 @@ lokt_sources = files(
   'commands/top/source.c', 'commands/top/top.c', 'commands/top/trouble_pane.c',
   'commands/why/why.c', 'commands/why/why_output.c', 'commands/why/why_prefix.c',
   'explain/cooldown.c', 'explain/declaration.c', 'explain/event.c', 'explain/frozen.c', 'explain/leases.c', 'explain/near.c',
-  'explain/obstacle.c', 'explain/party.c', 'explain/ranges.c', 'explain/refusal.c', 'explain/spared.c', 'explain/waiting.c',
+  'explain/obstacle.c', 'explain/party.c', 'explain/ranges.c', 'explain/refusal.c', 'explain/spared.c', 'explain/unlocking.c', 'explain/waiting.c',
   'explain/why/advice.c', 'explain/why/advice_print.c', 'explain/why/awaited.c', 'explain/why/clues.c', 'explain/why/heirs.c',
   'explain/why/lockfile.c', 'explain/why/reasons.c', 'explain/why/victims.c',
 )

@@ -102,7 +102,7 @@ static void conflict_explain(const struct option *option, struct piece before, s
 		for (size_t i = 0; i < OPTIONS; i++)
 			if (piece_is(word, spec_options[i].word) &&
 				(spec_options[i].sets & option->sets)) {
-				text_printf(why, "%s and %s exclude each other; leave one out",
+				text_printf(why, "%s cannot be combined with %s; leave one out",
 					spec_options[i].word, option->word);
 				return;
 			}

@@ -150,7 +150,7 @@ static void remains_say(int dir, const char *mountpoint, int pid)
 	if (socket_device(dir, device)) {
 		if (mountpoint_seen(getpid(), device, at)) {
 			message(LOG_ERR,
-				"cannot mount at %s: its daemon still serves that mount at %s; end it with %s -u %s",
+				"cannot mount at %s: its daemon is still running, and is mounted at %s; end it with: %s -u %s",
 				mountpoint, at, mountpoint_helper().command,
 				word_quote((char[WORD_QUOTED]){0}, at));
 			return;

@@ -68,6 +68,19 @@ const char *duration_text(int64_t ms)
 	return str("%s", text);
 }
 
+const char *duration_argument(int64_t ms)
+{
+	static const struct {
+		int64_t ms;
+		const char *name;
+	} exact[] = {{86400000, "d"}, {3600000, "h"}, {60000, "m"}, {1000, "s"}, {1, "ms"}};
+	size_t i = 0;
+
+	while (ms % exact[i].ms != 0)
+		i++;
+	return str("%" PRId64 "%s", ms / exact[i].ms, exact[i].name);
+}
+
 const char *duration_coarse(int64_t ms)
 {
 	const int64_t s = ms > 0 ? ms / 1000 : 0;

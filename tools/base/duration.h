@@ -22,6 +22,9 @@ void duration_abridge(char *out, size_t room, int64_t ms);
 /* Formats a duration for a sentence, such as "1 h 30 min". The result lasts until str_release(). */
 const char *duration_text(int64_t ms);
 
+/* Formats a duration exactly, as one word for a suggested command: "90m", "1500ms". The result lasts until str_release(). */
+const char *duration_argument(int64_t ms);
+
 /* Formats a duration in a single unit, rounded down: "45s", "2m", "29h", "3d". The result lasts until str_release(). */
 const char *duration_coarse(int64_t ms);
 

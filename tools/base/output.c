@@ -58,6 +58,18 @@ bool text_append_whole(char *text, size_t room, const char *format, ...)
 	return fits;
 }
 
+bool text_append_words(char *text, size_t room, char *const *words)
+{
+	char word[WORD_QUOTED];
+
+	for (; *words; words++)
+		if (strlen(*words) >= PATH_MAX ||
+			!text_append_whole(
+				text, room, " %s", **words ? word_quote(word, *words) : "''"))
+			return false;
+	return true;
+}
+
 void message_print(FILE *stream, size_t indent, const char *message)
 {
 	struct winsize size = {0};

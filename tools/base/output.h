@@ -28,6 +28,9 @@ void text_append(char *text, size_t room, const char *format, ...)
 bool text_append_whole(char *text, size_t room, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
+/* Appends the NULL-terminated `words` as a shell reads them, each after a blank. Returns false if they do not all fit. */
+bool text_append_words(char *text, size_t room, char *const *words);
+
 /* Prints a message that is safe to print, and a newline. It wraps the message if `stream` is a terminal that is too narrow for
  * it. core/base/wrap.h explains `indent`, and how a message offers a command. */
 void message_print(FILE *stream, size_t indent, const char *message);

@@ -77,7 +77,7 @@ bool records_lack(char out[RECORDS_TEXT], const struct mount *mount, const cJSON
 		old_host_spell(out, cluster, JOBS_RULES);
 	} else {
 		snprintf(out, RECORDS_TEXT,
-			"this host has not read the cluster's state from etcd yet; run %s doctor",
+			"this host has not read the cluster's state from etcd yet; to find the cause: %s doctor",
 			advice_lokt());
 	}
 	return true;

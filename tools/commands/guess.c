@@ -44,6 +44,8 @@ static const struct guess {
 	{" stop down umount shutdown quit ", "end the lock service", "unmount", ""},
 	{" verify ", "check the log", "audit verify", ""},
 	{" backup dump ", "save leases, freezes and files", "export", ">lokt.json"},
+	{" mosaic ", "run that demo", "demo mosaic", ""},
+	{" playground ", "run that demo", "demo playground", ""},
 	{" restore load ", "add an export", "import", "lokt.json"},
 };
 

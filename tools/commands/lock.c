@@ -56,7 +56,8 @@ static int lock_check(struct request *request, const struct args *args, const ch
 	if (acquire_check(args, request) != CODE_OK)
 		return CODE_USAGE;
 	if (request->latest && !request->thaw && request->timeout_ms == DURATION_UNSET)
-		return args_refuse(args, "--latest is for waiters; add --wait or --timeout");
+		return args_refuse(args,
+			"--latest works only for a request that waits; add --wait or --timeout");
 	if (target_redirect("lock", request->names, where) || !name_accept_group(request->names))
 		return CODE_USAGE;
 	return CODE_OK;
@@ -269,14 +270,15 @@ static bool own_say(const struct wish *wish)
 		/* Without a label, the same user's jobs on all hosts have the same one. */
 		found = lease && (*wish->label || !host_is_other(&wish->mount, lease));
 		if (found) {
-			say("%s is already %s; %s it with: %s %s %s%s%s", name, holder_text(lease),
+			say("%s is already %s; %s it with: %s %s %s%s", name, holder_text(lease),
 				wish->request.reenter  ? "--reenter needs the same names and mode, "
 							 "slots and take; release"
 					: *wish->label ? "add --reenter, or renew"
 						       : "renew",
 				advice_lokt(), wish->request.reenter ? "unlock" : "renew", name,
-				*wish->label ? " --owner " : "",
-				*wish->label ? json_text(lease, "owner") : "");
+				lease_terms_text(wish->request.reenter ? DURATION_UNSET
+								       : wish->request.ttl_ms,
+					*wish->label ? json_text(lease, "owner") : ""));
 		}
 		cJSON_Delete(status);
 	}

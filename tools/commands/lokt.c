@@ -11,6 +11,7 @@
 #include "base/args.h"
 #include "base/commands.h"
 #include "base/output.h"
+#include "base/str.h"
 #include "base/spelling.h"
 #include "commands/guard/witness.h"
 #include "commands/guess.h"
@@ -225,10 +226,30 @@ static void command_lead(char **argv, int at)
 		argv[2] = word;
 }
 
-/* Says what `word` is not, and what was perhaps meant. */
-static int command_refuse(const char *word, const char *next)
+/* Returns the NULL-terminated arguments for a suggested command, each after a blank. */
+static const char *arguments_text(char *const *words)
 {
-	const char *near = NULL;
+	char text[WORD_QUOTED] = "";
+
+	return text_append_words(text, sizeof(text), words) ? str("%s", text) : " ARG…";
+}
+
+/* Returns what `lokt guard NAME` needs after it, if the user has typed `lokt NAME` and `rest`. */
+static const char *job_text(char *const *rest)
+{
+	bool has_command = false;
+
+	if (*rest && **rest != '-')
+		return str(" --%s", arguments_text(rest));
+	for (char *const *at = rest; *at; at++)
+		has_command |= strcmp(*at, "--") == 0 || strcmp(*at, "-c") == 0;
+	return str("%s%s", arguments_text(rest), has_command ? "" : " -- COMMAND");
+}
+
+/* Says what `word` is not, and what was perhaps meant. `rest` has the arguments after it. */
+static int command_refuse(const char *word, char *const *rest)
+{
+	const char *near = NULL, *next = *rest;
 	unsigned distance = UINT_MAX;
 	char quoted[WORD_QUOTED];
 
@@ -240,12 +261,11 @@ static int command_refuse(const char *word, const char *next)
 	if (near)
 		say("there is no command '%s'; the nearest is %s (see lokt --help)", word, near);
 	else if (next && command_find(next))
-		say("there is no command '%s'; the command comes first: lokt %s %s", word, next,
-			quoted);
+		say("there is no command '%s'; the command comes first: lokt %s %s%s", word, next,
+			quoted, arguments_text(rest + 1));
 	else
-		say("there is no command '%s'; to run something under that lock: lokt guard %s -- "
-		    "COMMAND (see lokt --help)",
-			word, quoted);
+		say("there is no command '%s' (see lokt --help); to run something under a lock of that name: lokt guard %s%s",
+			word, quoted, job_text(rest));
 	return CODE_USAGE;
 }
 
@@ -260,7 +280,7 @@ static int plain_main(const char *word, char *next)
 	if (strcmp(word, "help") == 0 && command)
 		return command->run(1, argv + 1);
 	if (strcmp(word, "help") == 0 && next)
-		return command_refuse(next, NULL);
+		return command_refuse(next, (char *[]){NULL});
 	if (strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0 || strcmp(word, "help") == 0) {
 		overview_print(stdout);
 		return CODE_OK;
@@ -297,8 +317,8 @@ static int arguments_run(int argc, char **argv)
 	}
 	if (at == argc || strcmp(argv[at], "help") == 0)
 		return plain_main(argc > 1 ? argv[1] : "", at == 1 && argc > 2 ? argv[2] : NULL);
-	return guess_answer(argv[at], argv + at + 1) ? CODE_USAGE
-						     : command_refuse(argv[at], argv[at + 1]);
+	command_lead(argv, at);
+	return guess_answer(argv[1], argv + 2) ? CODE_USAGE : command_refuse(argv[1], argv + 2);
 }
 
 /* Keeps the exit code if output is lost. After an error code, a script would not release a lease that the command has taken. */

@@ -23,6 +23,7 @@
 #include "core/base/text.h"
 #include "explain/leases.h"
 #include "explain/refusal.h"
+#include "explain/unlocking.h"
 #include "explain/why/victims.h"
 #include "client/mount/target.h"
 #include "client/vacancy.h"
@@ -83,8 +84,6 @@ static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
 	return *code == CODE_OK;
 }
 
-#define ASK "ask its holder to release it, or an admin to force it"
-
 /* Says that there is no lease, and what there is. */
 static int absent_say(const struct wish *wish, const cJSON *status)
 {
@@ -92,7 +91,8 @@ static int absent_say(const struct wish *wish, const cJSON *status)
 
 	if (*text)
 		say("there is no lease on %s: it is %s%s", wish->target.name, text,
-			json_object(status, "holder") ? "; " ASK : "");
+			str_if(json_object(status, "holder"), "; %s",
+				release_advice(&wish->target.mount, status, wish->label)));
 	else if (json_object(status, "cooldown"))
 		say("there is no lease on %s: nobody holds it; --force clears its cooldown",
 			wish->target.name);
@@ -117,7 +117,8 @@ static int unlock_refuse(const struct wish *wish, int err)
 			obstacle_text(status));
 		code = CODE_NOT_FOUND;
 	} else if (err == EPERM) {
-		say("%s is %s; " ASK, target->name, foreign_text(&target->mount, status, ""));
+		say("%s is %s; %s", target->name, foreign_text(&target->mount, status, ""),
+			release_advice(&target->mount, status, wish->label));
 	} else {
 		code = refusal_say(&target->mount, DEED_LEASE, target->name, err, 0);
 	}
@@ -238,6 +239,8 @@ static int holder_break(const struct target *target, const cJSON *holder)
 
 	if (err == 0 && kills)
 		say("%s: guard kills the job that held it: %s", target->name, list);
+	else if (err == 0 && hints_are_wanted())
+		survivor_say(target->name, holder);
 	if (err == 0 && holder_has_grace(holder) && host_is_remote(holder))
 		say("%s: the job has --grace; if host %s is cut off, it continues for up to that "
 		    "long",
@@ -316,8 +319,10 @@ static int status_break(const struct wish *wish, const cJSON *status, cJSON *tok
 			str_opt(": it is ", obstacle_text(status)));
 		return CODE_NOT_FOUND;
 	}
+	if (wish->only && waiters_say(&wish->target.mount, status, wish->only))
+		return CODE_NOT_FOUND;
 	if (wish->only && *obstacle_text(status)) {
-		say("no hold on %s has the label %s: it is %s; without --owner, --force breaks all",
+		say("no hold on %s has the label %s: it is %s; check the label, since without --owner, --force breaks every hold",
 			wish->target.name, wish->only, obstacle_text(status));
 		return CODE_NOT_FOUND;
 	}

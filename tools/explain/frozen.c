@@ -37,7 +37,8 @@ const char *freeze_sentence(const cJSON *item)
 	const struct freeze_view freeze = freeze_of(item);
 
 	return str("%s is %s%s", freeze_what(freeze.name), freeze_text(item, false),
-		freeze.spares ? "; it spares the names of other teams" : "");
+		freeze.spares ? "; it does not apply to names that are declared for other groups"
+			      : "");
 }
 
 const char *freeze_operands(const cJSON *item)

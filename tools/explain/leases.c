@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/duration.h"
 #include "base/json.h"
 #include "base/output.h"
 #include "base/spelling.h"
@@ -40,14 +41,21 @@ bool status_is_pool(const cJSON *status)
 
 const char *foreign_text(const struct mount *mount, const cJSON *status, const char *deed)
 {
-	const char *state = "free by now, but the last lease was another's";
+	const char *state = "free by now, but its last lease was somebody else's";
 	struct caller caller;
 
 	caller_find(&caller, mount, NULL);
 	if (json_object(status, "holder"))
 		state = obstacle_text(status);
 	return str("%s: not yours%s%s", state, deed,
-		has_other_label(&caller, status) ? ", it has another label" : "");
+		has_other_label(&caller, status) ? ", because it has another label (see --owner)"
+						 : "");
+}
+
+const char *lease_terms_text(int64_t ttl_ms, const char *label)
+{
+	return str("%s%s", str_if(ttl_ms > 0, " %s", duration_argument(ttl_ms)),
+		str_opt(" --owner ", label));
 }
 
 static void doubt_say(const struct mount *mount, const char *names, int err)

@@ -21,6 +21,10 @@ bool status_is_pool(const cJSON *status);
  * The result lasts until str_release(). */
 const char *foreign_text(const struct mount *mount, const cJSON *status, const char *deed);
 
+/* Returns what a suggested `lokt lock`, `renew` or `unlock` must repeat after the name, such as " 1h --owner ci". `ttl_ms` may be
+ * DURATION_UNSET, and `label` may be "". The result lasts until str_release(). */
+const char *lease_terms_text(int64_t ttl_ms, const char *label);
+
 /* Looks up the exact owner label under which the caller's lease on `names` is stored. This is needed because 0.4.0 spelt
  * some labels differently (see client/mount/label.h). If `label` is such a label and the lease exists, copies the stored label to
  * `out` and returns true. `out` may be the same buffer as `label`. */

@@ -100,6 +100,7 @@ static bool has_size(const struct request *request, int64_t slots)
 static const char *size_text(const cJSON *declared, const struct request *request)
 {
 	const int64_t slots = json_int(declared, "slots", 0);
+	const char *pattern = json_text(declared, "name");
 	const char *todo = str("to be its only holder, use --take %" PRId64, slots);
 
 	if (!slots || has_size(request, slots))
@@ -108,8 +109,10 @@ static const char *size_text(const cJSON *declared, const struct request *reques
 		todo = "leave out --shared";
 	else if (request->slots > 1 || strchr(request->names, '+'))
 		todo = str("use --slots %" PRId64, slots);
-	return str("a pool of %" PRId64 " by the declaration %s; %s", slots,
-		json_text(declared, "name"), todo);
+	return str("declared with %" PRId64 " slot%s%s, but you asked for %s; %s", slots,
+		str_plural(slots), str_if(strchr(pattern, '*'), " (as %s)", pattern),
+		request->shared ? "--shared" : str("%" PRIu64, request->slots ? request->slots : 1),
+		todo);
 }
 
 /* Does the same for the size that its present users have. */

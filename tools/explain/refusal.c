@@ -215,12 +215,11 @@ static void unlogged_say(const struct mount *mount, const char *names)
 	cJSON *cluster = cluster_read(mount);
 
 	if (cluster_is_unread(cluster))
-		say("%s: this host has not read the cluster's state from etcd yet; run lokt doctor",
-			names);
+		say("%s: this host has not read the cluster's state from etcd yet; to find the cause: %s doctor",
+			names, advice_lokt());
 	else if (cluster)
-		say("%s: etcd did not confirm the request, which may still take effect; run lokt "
-		    "doctor",
-			names);
+		say("%s: etcd did not confirm the request, which may still take effect; to find the cause: %s doctor",
+			names, advice_lokt());
 	else
 		say("%s: the mount cannot write its log and grants no locks until it can; check "
 		    "its disk",
@@ -312,9 +311,7 @@ static int request_explain(const struct mount *mount, enum deed deed, const stru
 		return held_say(
 			mount, request, err, str("; gave up after %s", duration_text(waited_ms)));
 	case ECANCELED:
-		say("%s was not granted: a later request of yours with --latest has superseded "
-		    "this "
-		    "one",
+		say("%s was not granted: a later request of yours with --latest has replaced this one",
 			names);
 		return CODE_HELD;
 	case EDEADLK: return deadlock_say(mount, request);

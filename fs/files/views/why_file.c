@@ -27,17 +27,27 @@ static void duration_write(uint64_t ms, struct text *text)
 		text_printf(text, "%llu min", (unsigned long long)ms / 60000);
 }
 
+static void removal_advise(const struct obstacle *found, struct text *text)
+{
+	if (found->lease)
+		text_printf(text, "; to release your own lease, remove leases/%s", found->name);
+	else
+		text_put(text, "; the lock is released when its holder closes the file");
+	text_printf(text, "; to break the hold, remove locks/%s@token=%llu", found->name,
+		(unsigned long long)found->token);
+}
+
 static void busy_write(const struct refusal *refusal, struct text *text)
 {
 	const struct obstacle *found = &refusal->obstacle;
 
 	if (refusal->deed == DEED_REMOVE && why_party_write(found, text))
-		text_printf(text, "; close it there, or remove %s@token=%llu to break the hold",
-			found->name, (unsigned long long)found->token);
+		removal_advise(found, text);
 	else if (refusal->dir == INODE_LEASES && why_freeze_write(found, text))
 		text_put(text, "; take the lease after that, or add frozen=wait and a timeout");
 	else if (why_freeze_write(found, text))
-		text_put(text, "; add frozen=wait to wait for the thaw");
+		text_put(text,
+			"; to wait until the freeze ends, add the option frozen=wait to its name");
 	else
 		text_put(text, "it was in use until a moment ago; try again");
 }
@@ -74,7 +84,7 @@ static void held_write(const struct refusal *refusal, struct text *text)
 		why_range_write(&refusal->range, text);
 	if (refusal->dir == INODE_LEASES && refusal->error != ETIMEDOUT)
 		text_put(text,
-			"; add the option timeout=30s to its name to wait, or renew a lease of your own with >>");
+			"; to wait for it, add the option timeout=30s to its name; to renew your own lease, write with >> instead of >");
 	else if (refusal->deed == DEED_LOCK)
 		text_put(text, "; wait for the lock, or try again later");
 	else if (refusal->error == ETIMEDOUT)

@@ -51,7 +51,7 @@ void hidden_warn(int dir, const char *mountpoint)
 	if (processes.count > 0)
 		message(LOG_WARNING,
 			"%s was not empty: the mount hides %s, with files open in %s; "
-			"locks taken there do not count, so restart these processes%s",
+			"locks taken there have no effect, so restart these processes%s",
 			mountpoint, names, users, overlap);
 	else
 		message(LOG_WARNING,

@@ -104,7 +104,9 @@ static int call(const struct sockaddr_un *address, uid_t owner, struct outcome *
 	struct stat st;
 	int fd, err = 0;
 
-	if (stat(address->sun_path, &st) != 0 || st.st_uid != owner)
+	if (stat(address->sun_path, &st) != 0)
+		return errno == EACCES ? EACCES : ESRCH;
+	if (st.st_uid != owner)
 		return ESRCH; /* somebody else's: it is not waited for */
 	fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
 	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &a_moment, sizeof(a_moment)) != 0 ||
@@ -166,7 +168,12 @@ int control_upgrade(const struct options *options)
 	control_name(mounted.device, name);
 	while ((err = supervisor_call(name, mounted.owner, &outcome)) != 0 && clock_mono() < until)
 		usleep(RETRY_US);
-	if (err != 0)
+	if (err == EACCES)
+		message(LOG_ERR,
+			"cannot upgrade %s: you may not inspect its supervisor, as root in a container without CAP_SYS_PTRACE; "
+			"run this as the user who mounted it (uid %u), and with the same group",
+			options->mountpoint, (unsigned)mounted.owner);
+	else if (err != 0)
 		message(LOG_ERR, "cannot upgrade %s: its supervisor does not answer: %s; try again",
 			options->mountpoint, strerror(err));
 	else if (*outcome.answer)

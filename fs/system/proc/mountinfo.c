@@ -157,11 +157,11 @@ static void mounted_say(const char *path, int err)
 	if (err == EIO)
 		message(LOG_ERR,
 			"cannot mount at %s: the server of the Lokt mount there keeps crashing; "
-			"restart it with loktfs --upgrade %s, or unmount with %s -uz %s",
+			"restart it with: loktfs --upgrade %s; or unmount it with: %s -uz %s",
 			path, word, mountpoint_helper().command, word);
 	else
 		message(LOG_ERR,
-			"cannot mount at %s: a Lokt mount is already there; end it with %s -u %s",
+			"cannot mount at %s: a Lokt mount is already there; if you want a new one, first end it with: %s -u %s",
 			path, mountpoint_helper().command, word);
 }
 
@@ -174,7 +174,7 @@ bool mountpoint_prepare(const char *path)
 	if (err == ENOTCONN || err == ECONNABORTED) {
 		message(LOG_WARNING, "unmounting %s, whose daemon has ended", path);
 		if (!mountpoint_unmount(path)) {
-			message(LOG_ERR, "cannot unmount %s; try %s -uz %s", path,
+			message(LOG_ERR, "cannot unmount %s; try: %s -uz %s", path,
 				mountpoint_helper().command,
 				word_quote((char[WORD_QUOTED]){0}, path));
 			return false;

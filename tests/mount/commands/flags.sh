@@ -57,7 +57,7 @@ for how in "" "--json" "-x" "--mount $M" "help nothing"; do
 	code 64 $how
 done
 code 64 deploy
-told "there is no command 'deploy'; to run something under that lock: lokt guard deploy -- COMMAND"
+told "there is no command 'deploy' (see lokt --help); to run something under a lock of that name: lokt guard deploy -- COMMAND"
 for word in statsu:status gaurd:guard unlok:unlock stat:status lits:list; do
 	code 64 "${word%:*}" x
 	told "there is no command '${word%:*}'; the nearest is ${word#*:} (see lokt --help)"

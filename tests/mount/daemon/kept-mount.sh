@@ -49,6 +49,6 @@ die KILL "$holder"
 
 mkdir "$T/b"
 mount --move "$M" "$T/b" || fail "it cannot be moved"
-refuses "cannot mount at $M: its daemon still serves that mount at $T/b; end it with fusermount3 -u $T/b"
+refuses "cannot mount at $M: its daemon is still running, and is mounted at $T/b; end it with: fusermount3 -u $T/b"
 umount "$T/b"
 wait_until 10 lib_dead "$D" || fail "the daemon outlives its mount"

@@ -34,7 +34,7 @@ start
 brewed lokt doctor --mount "$M" >said
 check "doctor names the copy that works" grep -E '^ok +fusermount3 +(/usr)?/bin/fusermount3' said
 code 1 loktfs -o "state=$T/home/second" "$M"
-told "end it with /usr/bin/fusermount3 -u $M"
+told "end it with: /usr/bin/fusermount3 -u $M"
 
 # Both programs clear a dead mount.
 slay

@@ -16,7 +16,7 @@ for flags in "" "-q -E 0" ""; do
 done
 wait "${pids[0]}"
 same "superseded" 2 $?
-check "it says so" grep -q "with --latest has superseded this one" "$T/err.0"
+check "it says so" grep -q "with --latest has replaced this one" "$T/err.0"
 wait "${pids[1]}"
 same "with -q and -E" "0 " "$? $(<"$T/err.1")"
 let_go "${holder:?}"

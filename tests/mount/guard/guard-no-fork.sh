@@ -36,5 +36,5 @@ code 126 guard x -F -- "$T"
 
 for flag in --ttl=1m --on-lost=kill --grace=1m --max-time=1m --kill-after=1m --close --reenter; do
 	code 64 guard x -F $flag -- true
-	told "${flag%=*} needs a process beside the command"
+	told "${flag%=*} needs guard to keep running beside the command"
 done

@@ -96,7 +96,7 @@ pause older
 waiter new guard deploy --latest -- touch new
 kill -CONT "${guards[old]}"
 returns old 2
-says old "has superseded this one"
+says old "has replaced this one"
 let_go "${holder:?}"
 returns new 0
 kill -CONT "${guards[older]}" # the newer one has come and gone

@@ -12,7 +12,7 @@ told "add --every"
 code 64 lock job --retry 1h
 told "add --every"
 code 64 guard job -F --every 23h --retry 1h -- true
-told "--retry needs a process beside the command"
+told "--retry needs guard to keep running beside the command"
 expect "open EINVAL" "open:rw:$L/job@retry=1h"
 code 0 guard job --re -- true
 

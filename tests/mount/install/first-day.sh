@@ -154,7 +154,7 @@ same "the jobs that ran" "backup.sh dump.sh reindex.sh" "$(cd "$G/srv/ran" && ec
 as ada 'lokt jobs --trouble'
 same "trouble" "" "$(<"$T/ada.said")"
 types bob 'lokt jobs --trouble own; lokt doctor'
-refute "bob's doctor finds a fault" grep -E 'after a reboot|in your home' "$T/bob.said"
+refute "bob's doctor finds a fault" grep -E 'after a reboot|inside your home' "$T/bob.said"
 
 # ---- the README's removal ----
 as ada "$(block "$guide" --undo); crontab -l | cmp - /srv/crontab"

@@ -42,7 +42,7 @@ while read -r flag; do
 done < <(grep -v '^systemctl\|cp --backup\|--no-pager' "$guide" | grep -oE -e '--[a-z][a-z-]+' | sort -u)
 
 # The user's systemd does not serve this HOME.
-in_home=(--replace '(serves you at .*)' '\1\nlokt: the mount lies in your home, …')
+in_home=(--replace '(serves you at .*)' '\1\nlokt: the mount is inside your home, …')
 
 # follow_alone NAME [ARGUMENT…]: the same without sudo. The user's own mount stands in for root's.
 follow_alone() {

@@ -48,4 +48,4 @@ lokt doctor | sed 's/^/doctor: /'
 lokt unmount ~/locks 2>&1 | sed 's/^/unmount: /'
 END
 check "doctor names the cause: $(<said)" grep -q '^doctor: .*without /etc/mtab' said
-check "unmount names the cause: $(<said)" grep -q '^unmount: .*without /etc/mtab; as root, run ln -s' said
+check "unmount names the cause: $(<said)" grep -q '^unmount: .*without /etc/mtab; run as root: ln -s' said

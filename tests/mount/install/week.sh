@@ -73,7 +73,7 @@ ended() {
 # ran USER.NAME COUNT: the job has run exactly that often, and well. At boot it may say that it waits for the mount.
 ran() {
 	await "the job $1" ended "$@"
-	same "the job $1" "$(yes $'ran\nexit 0' | head -n $((2 * $2)))" "$(grep -v 'does not serve yet; waiting' "$G/srv/jobs/$1")"
+	same "the job $1" "$(yes $'ran\nexit 0' | head -n $((2 * $2)))" "$(grep -v 'is not ready yet; waiting' "$G/srv/jobs/$1")"
 }
 
 # jobs_add USER: a line for @reboot, a service, a timer whose day is past, and the worker.

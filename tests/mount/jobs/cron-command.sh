@@ -205,10 +205,10 @@ fi
 
 for word in cd source export A=/b; do
 	PATH=$T/bin code 127 guard x --mount "$M" -- "$word" a
-	told "guard -c 'THE WHOLE LINE'"
+	told "-c 'THE WHOLE LINE'; "
 done
 check "the section that it names" "$MANUAL" text lokt-jobs.7 "$(sed -n 's/.*see "\(.*\)" in lokt-jobs(7)$/\1/p' said)"
-advice=$(grep -oP "For a pipe, write \K-- .*'THE WHOLE LINE'" said) || fail "no advice for a pipe: $(<said)"
+advice=$(grep -oP "for a pipe use: .* \K-- .*'THE WHOLE LINE'" said) || fail "no advice for a pipe: $(<said)"
 eval "code 1 guard x --mount '$M' ${advice/THE WHOLE LINE/cd . \&\& false | gzip >dump.gz}"
 code 126 guard x --mount "$M" -- . ./env
-told "guard -c"
+told "-c 'THE WHOLE LINE'; "

@@ -59,27 +59,27 @@ code 64 lock other --overdue-after 0
 refute "a refused line sets no watch" test -e "$M/jobs/other"
 
 # ---- a terminal learns of a new watch, once ----
-shows 100x20 bash -c '"$0" guard new --overdue-after 26h -- true && "$0" guard new --overdue-after 26h -- true &&
+shows 140x20 bash -c '"$0" guard new --overdue-after 26h -- true && "$0" guard new --overdue-after 26h -- true &&
 	"$0" guard quiet -q --overdue-after 26h -- true && "$0" lock leased --owner me --overdue-after 1h' "$LOKT"
 sees '^code 0'
-same "the notices" "lokt: watching new: it is overdue after 26 h without a success
-lokt: to end the watch: lokt jobs --forget new
-lokt: watching leased: it is overdue after 1 h without a success
-lokt: only this counts as a success: lokt unlock leased --exit 0 --owner me
-lokt: to end the watch: lokt jobs --forget leased" "$(screen | grep ^lokt:)"
+same "the notices" "lokt: now watching new: lokt jobs will report it if it ever fails, or goes 26 h without a success
+lokt: to stop watching it: lokt jobs --forget new
+lokt: now watching leased: lokt jobs will report it if it ever fails, or goes 1 h without a success
+lokt: to record a success, release the lease with: lokt unlock leased --exit 0 --owner me
+lokt: to stop watching it: lokt jobs --forget leased" "$(screen | grep ^lokt:)"
 
 # ---- a terminal learns that a run counts for a watch that it lacks or changes ----
 code 0 guard new -- true
 silent
-shows 120x20 bash -c '"$0" guard new -- echo lacks && "$0" guard other+new --overdue-after 8d -q -- true &&
+shows 140x20 bash -c '"$0" guard new -- echo lacks && "$0" guard other+new --overdue-after 8d -q -- true &&
 	"$0" guard new --overdue-after 26h -- echo changes && "$0" jobs --forget other >/dev/null &&
 	"$0" guard other -- true && "$0" guard new -q -- true &&
 	"$0" lock new --owner me >/dev/null && "$0" guard new --owner me --under-lease -- true' "$LOKT"
 sees '^code 0'
-same "the hints" "lokt: new is watched, and this run counts as that job; give any other job its own name
+same "the hints" "lokt: new is a watched job, so the result of this command is recorded as a run of that job; give any other job its own name
 lacks
 lokt: changing the watch of new from 8 d to 26 h
-lokt: new is watched, and this run counts as that job; give any other job its own name
+lokt: new is a watched job, so the result of this command is recorded as a run of that job; give any other job its own name
 changes" "$(screen | grep -E '^(lokt:|lacks|changes)')"
 
 # ---- the job runs without its watch ----

@@ -49,20 +49,20 @@ esac
 no "$TRY" "open:rw:$L/w+x@slots=2"
 why "locks/w+x@slots=2: x is in use without slots, as set by $(id -un)$host; leave slots out"
 no rm "$L/x"
-why "locks/x: x is held by $me$host (pid N); close it there, or remove x@token=$(status x .holder.token) to break the hold"
+why "locks/x: x is held by $me$host (pid N); the lock is released when its holder closes the file; to break the hold, remove locks/x@token=$(status x .holder.token)"
 no rm "$L/x@token=999"
 why "locks/x@token=999: that grant has ended; status has the token of the current one"
 hold other y
 no "$TRY" "open:rw:$L/z"
 why "locks/z: you have reached the limit max_holds=2; close or release some, or mount with a higher max_holds"
 no "$TRY" "open:creat+wr+trunc:$M/leases/x"
-why "leases/x: x is held by $me$host (pid N); add the option timeout=30s to its name to wait, or renew a lease of your own with >>"
+why "leases/x: x is held by $me$host (pid N); to wait for it, add the option timeout=30s to its name; to renew your own lease, write with >> instead of >"
 let_go "$other"
 
 # Freezes.
 echo 10m >"$M/freezes/f"
 no "$TRY" "open:rw:$L/f"
-[[ $(cat "$M/why") = "locks/f: f is frozen by $me until 20"*" UTC; add frozen=wait to wait for the thaw" ]] ||
+[[ $(cat "$M/why") = "locks/f: f is frozen by $me until 20"*" UTC; to wait until the freeze ends, add the option frozen=wait to its name" ]] ||
 	fail "a freeze: $(cat "$M/why")"
 no bash -c "echo soon >'$M/freezes/f'"
 why "freezes/f: 'soon' is not understood; write a time such as 30s or 10m, at most 30 days"

@@ -86,7 +86,7 @@ mkdir -m 700 /var/lib/lokt # as a plain loktfs leaves it
 told "now serves all users at /mnt/lokt"
 refute "a hint without a terminal" grep "prefer this mount" "$T/said"
 user 3 exists kept
-told "do not exclude those of your own at $own"
+told "are separate from those of your own mount at $own"
 told "end yours: lokt unmount $own"
 user 0 exists kept --mount "$own"
 user 0 mount
@@ -163,7 +163,7 @@ code 0 exists kept
 rm "$S/options" # as an older release leaves it
 lokt_slay
 code 0 mount
-told "did not note its options"
+told "did not record its options"
 lokt_started
 code 0 exists kept
 code 0 unmount

@@ -42,7 +42,7 @@ link
 at_home 0 lokt mount
 folder
 at_home 1 lokt mount "$own"
-told "still serves that mount at $T/run/mnt/lokt"
+told "is still running, and is mounted at $T/run/mnt/lokt"
 at_home 0 lokt unmount
 
 # ---- a true loss is still noticed ----

@@ -128,7 +128,7 @@ wait_until 10 grep -q 'keeps crashing' "$T/said" || fail "it is not said: $(cat 
 same "one line" 1 "$(grep -c 'keeps crashing' "$T/said")"
 grep 'keeps crashing' "$T/said" | grep -q 'fusermount3 -uz' || fail "which does not say what to do"
 same "EIO" "open EIO" "$("$TRY" "open:rw:$L/x" | cut -d' ' -f1,2)"
-todo="restart it with .*loktfs --upgrade $M, or unmount with fusermount3 -uz $M"
+todo="restart it with: .*loktfs --upgrade $M; or unmount it with: fusermount3 -uz $M"
 for command in "$LOKT status" "$LOKT guard x -- true" "$LOKT doctor" "$LOKTFS -o state=$T/s2 $M"; do
 	refute "$command" env LOKT_MOUNT="$M" $command
 	LOKT_MOUNT=$M $command 2>&1 | grep -q "keeps crashing.*$todo" ||

@@ -29,7 +29,7 @@ wait_until 5 reads_at_end $reader || fail "the log is not read"
 PATH=$NEW:$PATH code 0 doctor
 commit=$("$lib_tree/tests/promises/commit-of" "$RELEASE")
 if release_is_early; then build='0.1.0 (commit not reported)'; else build="$RELEASE (${commit:0:7})"; fi
-told "but loktfs $build serves the mount — run $NEW/loktfs --upgrade $M"
+told "but loktfs $build serves the mount — upgrade it with: $NEW/loktfs --upgrade $M"
 
 upgrade
 holds_kept x

@@ -52,8 +52,7 @@ static void passed_warn(const struct mounts *mounts)
 {
 	char own[PATH_MAX], word[WORD_QUOTED];
 
-	say("using the system's mount at %s, whose locks do not exclude those of your own at %s; "
-	    "choose with LOKT_MOUNT, or end yours: lokt unmount %s",
+	say("using the system's mount at %s, whose locks are separate from those of your own mount at %s; choose one with LOKT_MOUNT, or unmount yours: lokt unmount %s",
 		mounts->first.point, mounts->passed,
 		mounts_passed(0, own) ? word_quote(word, own) : "DIR");
 }
@@ -123,17 +122,15 @@ void mount_failure_say(const struct mount *mount, int err)
 	} else if (err == EIO) {
 		word_quote(text, mount->root);
 		say("the mount at %s fails: its server keeps crashing (see the system log); "
-		    "restart it with %s --upgrade %s, or unmount with %s -uz %s",
+		    "restart it with: %s --upgrade %s; or unmount it with: %s -uz %s",
 			mount->root, remount_program(mount->root), text, fusermount_find().command,
 			text);
 	} else if (err == EACCES && mounts_in_container()) {
-		say("permission denied: %s was mounted without -o allow_other, or a parent "
-		    "directory is closed; run this container as the mount's owner "
+		say("permission denied: %s was mounted without -o allow_other, so only its owner can use it, or you may not enter a parent directory; run this container as the mount's owner "
 		    "(rootless Podman: --userns=keep-id, and no -u)",
 			mount->root);
 	} else if (err == EACCES) {
-		say("permission denied: %s was mounted without -o allow_other, or a parent "
-		    "directory is closed; for a lock service of your own: %s mount",
+		say("permission denied: %s was mounted without -o allow_other, so only its owner can use it, or you may not enter a parent directory; to start a lock service of your own: %s mount",
 			mount->root, remount_words("lokt", false));
 	} else if (err == EROFS && mounts_in_service()) {
 		say("the mount is read-only here; in a systemd unit, add ReadWritePaths=%s",

@@ -112,14 +112,15 @@ static bool name_refuse(const char *text)
 		[MISNAME_TEXT] = "; to make one of it, write: ",
 		[MISNAME_PATH] = "",
 		[MISNAME_PATTERN] = "; this takes no pattern, so name each lock",
-		[MISNAME_GROUP] = "; + joins names, and each must be one",
-		[MISNAME_OPTIONS] = "; options are flags here, and only a freeze takes @all",
+		[MISNAME_GROUP] = "; a + joins several names, and each of them must be valid",
+		[MISNAME_OPTIONS] =
+			"; give options as flags instead of after an @ (only lokt freeze takes @all)",
 		[MISNAME_EMPTY] = "",
 	};
 	const char *advice = name_advise(text);
 
-	say("'%s' is not a name: 1 to %d of A-Z a-z 0-9 . _ -, and no . or - in front%s%s", text,
-		NAME_MAX_LEN, hints[name_classify(text)], advice ? advice : "");
+	say("'%s' is not a name: a lock's name has 1 to %d of A-Z a-z 0-9 . _ -, and does not begin with . or -%s%s",
+		text, NAME_MAX_LEN, hints[name_classify(text)], advice ? advice : "");
 	return false;
 }
 

@@ -284,7 +284,7 @@ bool target_redirect(const char *command, const char *text, const char *where)
 		say("cannot renew %s: a lock on a file does not expire; to see its holder: lokt status %s",
 			target.name, word);
 	else
-		say("cannot %s %s: lokt %s takes a name like deploy; to lock the file: flock %s COMMAND",
+		say("cannot %s %s, because lokt %s takes a name like deploy; to lock the file: flock %s COMMAND",
 			command, target.name, command, word);
 	return true;
 }

@@ -127,7 +127,7 @@ void own_point_advise(char *out, size_t room, const char *point)
 	const char *lokt = remount_words("lokt", false);
 	struct stat st;
 
-	snprintf(out, room, "exclude ~/.local/mnt from them");
+	snprintf(out, room, "exclude ~/.local/mnt from your backups");
 	if (!own_systemd_is_usable() || own_home_is_remote() || !instance_escape(instance, point))
 		return;
 	snprintf(wanted, sizeof(wanted), OWN_WANTS "/" OWN_PREFIX "%s.service", setup_home(),

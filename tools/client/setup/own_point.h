@@ -23,9 +23,9 @@
 #define OWN_PREFIX "lokt-mount-"
 
 /* The warning for a mount inside the home folder. own_point_advise() writes the remedy. */
-#define OWN_IN_HOME "the mount lies in your home, where it makes backups fail"
+#define OWN_IN_HOME "the mount is inside your home, so backups of your home can fail on it"
 /* The warning for a plain folder that was restored from a backup of a mount. point_copy_advise() writes the remedy. */
-#define POINT_COPY "is a restored copy of a mount, whose locks exclude nobody"
+#define POINT_COPY "is a restored copy of a mount, so opening its files locks nothing"
 
 /* Returns true if the user is not root, and has a home on a network file system. Other machines may share that home. */
 bool own_home_is_remote(void);

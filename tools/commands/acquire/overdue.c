@@ -40,11 +40,13 @@ static void begin_say(const char *name, const struct request *request, bool leas
 	char time[DURATION_TEXT];
 
 	duration_spell(time, request->overdue_ms);
-	say("watching %s: it is overdue after %s without a success", name, time);
+	say("now watching %s: lokt jobs will report it if it ever fails, or goes %s without a success",
+		name, time);
 	if (lease)
-		say("only this counts as a success: %s unlock %s --exit 0%s%s", advice_lokt(),
-			request->names, *request->owner ? " --owner " : "", request->owner);
-	say("to end the watch: %s jobs --forget %s", advice_lokt(), name);
+		say("to record a success, release the lease with: %s unlock %s --exit 0%s%s",
+			advice_lokt(), request->names, *request->owner ? " --owner " : "",
+			request->owner);
+	say("to stop watching it: %s jobs --forget %s", advice_lokt(), name);
 }
 
 /* Warns that this run counts for a watched job. The user may think that the name is only a lock, and the success of another
@@ -57,7 +59,7 @@ static void counts_say(const char *name, int64_t old_ms, int64_t new_ms)
 	duration_spell(new, new_ms);
 	if (new_ms != old_ms)
 		say("changing the watch of %s from %s to %s", name, old, new);
-	say("%s is watched, and this run counts as that job; give any other job its own name",
+	say("%s is a watched job, so the result of this command is recorded as a run of that job; give any other job its own name",
 		name);
 }
 
@@ -185,7 +187,7 @@ static void name_confirm(
 	if (!watch_ms(record))
 		absence_say(mount, summary, name, uid);
 	else if (remind && json_is(json_object(record, "last"), "result", "untold"))
-		say("%s: the last run ended without an exit code, so the watch saw no success; "
+		say("%s: the last run ended without an exit code, so it was not recorded as a success; "
 		    "release the lease with unlock --exit CODE",
 			name);
 	cJSON_Delete(records);

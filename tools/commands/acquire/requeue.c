@@ -231,7 +231,7 @@ static int arrival_await(struct requeue *requeue, struct mount *mount, const cha
 	if (!timed && !boot_is_pending(path))
 		return err;
 	if (!requeue->quiet) {
-		say("%s: the mount does not serve yet; waiting up to a minute for it",
+		say("%s: the mount is not ready yet; waiting up to a minute for it",
 			requeue->request->names);
 		mount_blindness_say(mount);
 	}

@@ -63,7 +63,7 @@ static void job_review(const struct watched_line *job, size_t count)
 	if (gaps.longest == 0 || job->time_ms == 0)
 		return;
 	if (job->time_ms <= (uint64_t)gaps.longest * MINUTE_MS)
-		say("line %zu can become overdue between two starts: "
+		say("line %zu can become overdue between two scheduled runs: "
 		    "its schedule needs --overdue-after %s" SEE_JOBS("A WHOLE CRONTAB"),
 			job->number, fitting);
 	else if (job->time_ms > 4 * time_parse(fitting))

@@ -188,8 +188,8 @@ static int wish_fulfil(
 	if (there)
 		declared_load(&old, dir, there); /* a description that it cannot read stays */
 	if (!there && wish->remove) {
-		say("%s has no declaration of its own; %s declare lists them", wish->pattern,
-			advice_lokt());
+		say("%s has no declaration of its own; to list the declarations: %s declare",
+			wish->pattern, advice_lokt());
 		return CODE_NOT_FOUND;
 	}
 	if (!there && !wish->user && !wish->group && !wish->everyone && has_many_users(mount)) {

@@ -60,8 +60,7 @@ static bool user_check(struct search *search, const char *name, const cJSON *ite
 	cJSON_AddBoolToObject(search->verdicts, key, loses);
 	user_spell(user, uid);
 	if (loses)
-		say("%s: its recent user %s loses the right to it (admins keep theirs)", name,
-			user);
+		say("%s: its recent user %s may no longer take it (admins still may)", name, user);
 	return loses;
 }
 

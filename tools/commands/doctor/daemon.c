@@ -222,10 +222,11 @@ static void upgrade_advise(
 
 	word_quote(program_word, program ? program : "");
 	word_quote(root_word, root);
-	if (snprintf(todo, FINDING_TEXT, "%srun %s%s --upgrade %s", first,
+	if (snprintf(todo, FINDING_TEXT, "%supgrade it with: %s%s --upgrade %s", first,
 		    program && foreign ? "sudo " : "", program ? program_word : usual,
 		    root_word) >= FINDING_TEXT)
-		snprintf(todo, FINDING_TEXT, "%srun %s --upgrade MOUNTPOINT", first, usual);
+		snprintf(todo, FINDING_TEXT, "%supgrade it with: %s --upgrade MOUNTPOINT", first,
+			usual);
 }
 
 /* Returns true if the daemon has a later version than this lokt, or a later commit of the same version. */

@@ -142,7 +142,7 @@ int doctor_main(int argc, char **argv)
 	else
 		lines_print(&doctor);
 	if (!json && *doctor.remount)
-		say("no mount serves; %s", doctor.remount);
+		say("no mount is running; %s", doctor.remount);
 	code = level_count(&doctor, LEVEL_FAIL) > 0 ? CODE_ERROR : CODE_OK;
 	cJSON_Delete(doctor.status);
 	free(doctor.findings);

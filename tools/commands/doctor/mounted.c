@@ -61,7 +61,7 @@ static void named_find(struct doctor *doctor, const char *name)
 	else if (mounts_find(real ? real : name, &mounted))
 		mount_take(doctor, &mounted);
 	else if (real && strcmp(real, mounted.point) == 0)
-		doctor_add(doctor, LEVEL_FAIL, "mount", "name the mount point of a lokt",
+		doctor_add(doctor, LEVEL_FAIL, "mount", "name the mount point of Lokt",
 			"%.200s is a mount of type %s, not " MOUNT_TYPE, name, mounted.type);
 	else
 		doctor_add(doctor, LEVEL_FAIL, "mount", remount_todo(doctor, todo, name, false),
@@ -121,9 +121,9 @@ static void answer_refused(struct doctor *doctor, int err)
 	} else if (err == EIO) {
 		word_quote(word, root);
 		strcpy(todo, "see the system log");
-		text_append_whole(todo, sizeof(todo), "; restart it with %s --upgrade %s",
+		text_append_whole(todo, sizeof(todo), "; restart it with: %s --upgrade %s",
 			remount_program(root), word);
-		text_append_whole(todo, sizeof(todo), ", or unmount with %s -uz %s",
+		text_append_whole(todo, sizeof(todo), "; or unmount it with: %s -uz %s",
 			fusermount_find().command, word);
 		doctor_add(doctor, LEVEL_FAIL, "answer", todo,
 			"%.200s fails: its server keeps crashing", root);
@@ -193,7 +193,7 @@ static void boot_check(struct doctor *doctor)
 	cJSON *records = records_read(&doctor->mount, NULL);
 
 	if (!text_append_whole(todo, sizeof(todo), "%s", advice))
-		strcpy(todo, "run lokt mount --boot");
+		strcpy(todo, "to mount it at boot: lokt mount --boot");
 	if (records_count_watches(records) > 0)
 		doctor_add(doctor, LEVEL_WARN, "boot", todo, BOOT_FORGOTTEN);
 	cJSON_Delete(records);

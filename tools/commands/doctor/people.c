@@ -70,7 +70,7 @@ static void hold_note(struct doctor *doctor, const char *name, const cJSON *hold
 	free(command);
 	word_quote(word, name);
 	if (spelling_is_path(name))
-		text_append_whole(todo, sizeof(todo), "for details run lokt why %s", word);
+		text_append_whole(todo, sizeof(todo), "for details: lokt why %s", word);
 	else if (*party_of(holder).call)
 		text_append(todo, sizeof(todo),
 			"if it is stuck, end the process that has the file open");
@@ -96,7 +96,7 @@ static void holders_check(struct doctor *doctor)
 		}
 	}
 	if (odd > EACH)
-		doctor_add(doctor, LEVEL_NOTE, "holders", "for all of them run lokt status",
+		doctor_add(doctor, LEVEL_NOTE, "holders", "to list all of them: lokt status",
 			"%d more like these", odd - EACH);
 	else if (odd == 0)
 		doctor_add(doctor, LEVEL_OK, "holders", "", "%d, none unusual", all);
@@ -112,7 +112,7 @@ static void freezes_check(struct doctor *doctor)
 
 		if (!all && json_int(freeze, "remaining_ms", SOON_MS) >= SOON_MS)
 			continue;
-		const char *lift = str("to lift it run lokt unfreeze %s", freeze_operands(freeze));
+		const char *lift = str("to lift it: lokt unfreeze %s", freeze_operands(freeze));
 
 		if (count++ < EACH)
 			doctor_add(doctor, LEVEL_NOTE, "freezes",
@@ -134,7 +134,7 @@ static void cooldowns_check(struct doctor *doctor)
 		if (waiting == 0 || json_object(lock, "holder") || count++ >= EACH)
 			continue;
 		snprintf(todo, sizeof(todo),
-			"to clear it run lokt unlock --force %.128s --token %" PRId64, name,
+			"to clear it: lokt unlock --force %.128s --token %" PRId64, name,
 			json_int(json_object(lock, "cooldown"), "token", 0));
 		doctor_add(doctor, LEVEL_NOTE, "cooldowns", todo,
 			"%.128s is %.300s; %d wait%s for its end", name,

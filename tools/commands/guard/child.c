@@ -12,15 +12,9 @@
 #include <unistd.h>
 
 #include "base/output.h"
-#include "core/base/word.h"
+#include "shell_advice.h"
 
 #define SHELL_FDS 10 /* dash can redirect only the descriptors below */
-
-/* Under -c, only the last command of a pipe or a list decides the outcome. */
-#define SHELL_ADVICE                                                                                     \
-	"; it needs a shell, so give guard -c 'THE WHOLE LINE' instead of --. "                          \
-	"For a pipe, write -- bash -o pipefail -c 'THE WHOLE LINE', since -c hides failures in a pipe. " \
-	"For a ';' or a secret, see \"LINES WITH A NOTE\" in lokt-jobs(7)"
 
 /* Returns true if MAKEFLAGS names this descriptor as one of make's jobserver. make closes those for a command that it does
  * not take for another make, but leaves the variable. */
@@ -48,18 +42,6 @@ static bool descriptor_pass(int fd)
 	return fcntl(fd, F_SETFD, 0) == 0 && setenv("LOKT_FD", number, 1) == 0;
 }
 
-/* Returns true if only a shell understands this first word of a command. */
-static bool needs_shell(const char *word)
-{
-	static const char *const builtins[] = {"cd", ".", "source", "export"};
-	const size_t name = strspn(word, WORD_PLAIN);
-
-	for (size_t i = 0; i < sizeof(builtins) / sizeof(*builtins); i++)
-		if (strcmp(word, builtins[i]) == 0)
-			return true;
-	return name > 0 && word[name] == '=';
-}
-
 int command_exec(char **argv, int fd)
 {
 	if (fd >= 0 && !descriptor_pass(fd)) {
@@ -70,7 +52,7 @@ int command_exec(char **argv, int fd)
 	const bool missing = errno == ENOENT;
 
 	say("%s: %s%s", argv[0], missing ? "command not found" : strerror(errno),
-		needs_shell(argv[0]) ? SHELL_ADVICE : "");
+		shell_advice(argv, missing));
 	return missing ? 127 : 126;
 }
 

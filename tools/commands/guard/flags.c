@@ -73,7 +73,7 @@ static int no_fork_check(struct guard *guard, const struct args *args, const cha
 	for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++)
 		if (flags[i].given)
 			return args_refuse(args,
-				"--%s needs a process beside the command, and --no-fork leaves none; leave out one of them",
+				"--%s needs guard to keep running beside the command, which --no-fork prevents; leave out one of them",
 				flags[i].name);
 	guard->request.ttl_ms = DURATION_NONE;
 	return CODE_OK;
@@ -90,7 +90,7 @@ static int under_lease_check(const struct guard *guard, const struct args *args)
 			"with --under-lease the lease's TTL limits an outage; leave out --grace");
 	if (guard->request.every_ms || guard->request.latest)
 		return args_refuse(args,
-			"--%s needs a grant, and --under-lease may run without one; give it to lock instead",
+			"--%s applies when the lock is taken, and with --under-lease your lease may have it already; give that flag to lokt lock instead",
 			guard->request.latest ? "latest" : "every");
 	return CODE_OK;
 }
@@ -100,12 +100,11 @@ static int overdue_check(const struct guard *guard, const struct args *args)
 {
 	if (guard->reenter)
 		return args_refuse(args,
-			"--overdue-after needs an outcome, and --reenter may run without telling one; "
+			"--overdue-after needs the exit code of each run, which guard may not record with --reenter; "
 			"give it to the outer guard instead");
 	if (guard->under_lease)
 		return args_refuse(args,
-			"--overdue-after needs an outcome, and --under-lease may run without telling one; "
-			"give it to lock instead, and unlock with --exit");
+			"--overdue-after needs the exit code of each run, which guard may not record with --under-lease; give it to lokt lock instead, and give --exit to lokt unlock");
 	return CODE_OK;
 }
 
@@ -132,7 +131,7 @@ static int command_choose(struct guard *guard, const struct args *args)
 			"it locks no descriptor; keep flock for %s, and open a file in run/ of the mount: " ADVICE_LOCK_FILES,
 			args->operands[0]);
 	if (!guard->duty.argv || !guard->duty.argv[0])
-		return args_refuse(args, "missing COMMAND; it follows --");
+		return args_refuse(args, "missing COMMAND; write it after --");
 	return CODE_OK;
 }
 
@@ -142,7 +141,7 @@ static int guard_check(struct guard *guard, const struct args *args)
 	struct request *request = &guard->request;
 
 	if (args->noperands == 0)
-		return args_refuse(args, "missing NAME%s", guard->shell[2] ? "" : " and COMMAND");
+		return args_refuse(args, "missing NAME and COMMAND");
 	if (args->noperands > 1 && guard->shell[2])
 		return args_refuse(args, "-c takes one STRING; put quotes around the command");
 	if (args->noperands > 1 && is_duration(args->operands[1]))

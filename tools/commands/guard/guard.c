@@ -25,6 +25,7 @@
 #include "flags.h"
 #include "grace.h"
 #include "reenter.h"
+#include "shell_advice.h"
 #include "sublease.h"
 #include "supervise.h"
 
@@ -165,7 +166,7 @@ static void grant_undo(struct duty *duty)
 		duty->request->every_ms ? cooldown_clear(duty->mount, name, duty->hold.token) : 0;
 
 	if (err && err != ESTALE)
-		say("%s: cannot end the cooldown: %s; run %s unlock --force %s --token %" PRIu64,
+		say("%s: cannot end the cooldown: %s; to end it: %s unlock --force %s --token %" PRIu64,
 			duty->request->names, strerror(err), advice_lokt(), name, duty->hold.token);
 }
 
@@ -176,6 +177,7 @@ int guard_main(int argc, char **argv)
 	const int64_t start = monotonic_ms();
 	int code;
 
+	shell_advice_prepare(argc, argv);
 	if (!guard_parse(&guard, argc, argv, &code))
 		return code;
 	guard.request.guarded = !guard.no_fork;

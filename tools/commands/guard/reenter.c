@@ -82,7 +82,7 @@ int reenter_await(struct mount *mount, const char *flag, struct request *request
 	name_first(name, sizeof(name), request->names);
 	for (bool said = quiet; is_outage(err = doubt_find(mount, flag, name)); said = true) {
 		if (!said)
-			say("%s: cannot check the ancestor's hold: the mount does not serve; "
+			say("%s: cannot check the ancestor's hold: the mount is not running; "
 			    "waiting for it",
 				request->names);
 		sleep_ms(LOOK_MS);

@@ -128,7 +128,7 @@ static void kept_add(char out[REPORT_TEXT], const struct duty *duty, const struc
 	if (rest->count > 1)
 		text_append(out, REPORT_TEXT, " and %u more", rest->count - 1);
 	name_first(name, sizeof(name), duty->request->names);
-	text_append(out, REPORT_TEXT, "; %s why %s says how to end it", advice_lokt(), name);
+	text_append(out, REPORT_TEXT, "; to see how to end it: %s why %s", advice_lokt(), name);
 }
 
 void report_spell(

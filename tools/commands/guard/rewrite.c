@@ -11,6 +11,7 @@
 #include "base/args.h"
 #include "base/duration.h"
 #include "base/output.h"
+#include "base/system.h"
 #include "client/mount/name.h"
 #include "core/base/duration.h"
 #include "core/base/err.h"
@@ -142,15 +143,40 @@ static bool command_begins(const struct reading *old, const char *name)
 	return !old->string && !two_names && !is_duration(word);
 }
 
+/* Returns true if a shell would find the program `word`. */
+static bool is_runnable(const char *word)
+{
+	char path[PATH_MAX];
+	struct stat st;
+
+	if (!strchr(word, '/'))
+		return *word && program_find(path, word);
+	return stat(word, &st) == 0 && S_ISREG(st.st_mode) && access(word, X_OK) == 0;
+}
+
 /* Returns true if the present argument is a `--` before flock's file. That is a path or a NAME.lock, and no program. */
 static bool file_follows(const struct reading *old)
 {
 	const char *word = old->name < 0 && old->at + 2 < old->argc ? old->argv[old->at + 1] : "";
-	struct stat st;
 
-	if (stat(word, &st) == 0 && S_ISREG(st.st_mode) && access(word, X_OK) == 0)
+	if (is_runnable(word))
 		return false;
 	return *word != '-' && (strchr(word, '/') || is(strrchr(word, '.'), ".lock"));
+}
+
+/* Returns true if the first operand is the job itself, as in `guard ./backup.sh`, and no file that flock(1) would lock. A script
+ * may also lock itself, as in `flock "$0" COMMAND`, so a command after it decides against that. */
+static bool operand_is_job(const struct reading *old)
+{
+	const char *word = old->argv[old->at];
+	const char *next = old->at + 1 < old->argc ? old->argv[old->at + 1] : "";
+
+	for (int i = old->at; i < old->argc; i++)
+		if (is(old->argv[i], "--") || is(old->argv[i], "-c"))
+			return false;
+	if (old->string || !strchr(word, '/') || is_runnable(next))
+		return false;
+	return is_runnable(word) || is(strrchr(word, '.'), ".sh");
 }
 
 /* Reads the flags and the name. Returns false if an operand is neither the name nor the command. */
@@ -168,12 +194,29 @@ static bool flags_read(struct rewrite *rewrite, struct reading *old)
 		} else if (old->name >= 0) {
 			change_note(rewrite, "guard: put -- before the command");
 			return command_begins(old, rewrite->argv[old->name]);
+		} else if (operand_is_job(old)) {
+			break;
 		} else {
 			old->name = rewrite->argc;
 			word_add(rewrite, word);
 		}
 	}
 	return true;
+}
+
+/* Adds a placeholder for the name, if the user gave only a command. */
+static void name_supply(struct rewrite *rewrite, struct reading *old)
+{
+	const bool has_dashes = old->at < old->argc && is(old->argv[old->at], "--");
+
+	if (old->name >= 0 || (old->at + has_dashes == old->argc && !old->string))
+		return;
+	change_note(rewrite,
+		"guard: the name is missing; choose a NAME for the lock, and put it before the command");
+	memmove(rewrite->argv + 1, rewrite->argv, (size_t)rewrite->argc++ * sizeof(*rewrite->argv));
+	rewrite->argv[0] = (char *)"NAME";
+	old->name = 0;
+	old->timeout += old->timeout >= 0;
 }
 
 /* flock(1) takes a bare word for a file. Makes it a path if it is plainly one: an existing NAME.lock, or a way into run/. */
@@ -224,24 +267,11 @@ static void command_add(struct rewrite *rewrite, const struct reading *old, bool
 		word_add(rewrite, "COMMAND");
 }
 
-/* Appends words as a shell reads them. Returns false if they do not all fit. */
-static bool words_append(char *line, size_t room, char *const *words)
-{
-	char word[WORD_QUOTED];
-
-	for (; *words; words++)
-		if (strlen(*words) >= PATH_MAX ||
-			!text_append_whole(
-				line, room, " %s", **words ? word_quote(word, *words) : "''"))
-			return false;
-	return true;
-}
-
 /* Writes rewrite::line. A command that is too long for a message becomes a placeholder. */
 static void line_write(struct rewrite *rewrite, const char *name)
 {
 	*rewrite->line = '\0';
-	if (!words_append(rewrite->line, sizeof(rewrite->line), rewrite->argv))
+	if (!text_append_words(rewrite->line, sizeof(rewrite->line), rewrite->argv))
 		snprintf(rewrite->line, sizeof(rewrite->line), " %s -- COMMAND", name);
 }
 
@@ -262,7 +292,10 @@ bool rewrite_make(
 	rewrite->why = why;
 	rewrite->operand = NULL;
 	rewrite->kind = TARGET_NONE;
-	const bool understood = flags_read(rewrite, &old) && old.name >= 0 && !old.help;
+	const bool complete = flags_read(rewrite, &old);
+
+	name_supply(rewrite, &old);
+	const bool understood = complete && old.name >= 0 && !old.help;
 
 	if (old.try && old.timeout >= 0)
 		change_note(rewrite, "guard: -n does not wait; leave out -w");
@@ -303,20 +336,21 @@ static void flock_say(struct rewrite *rewrite, const struct guard *guard)
 	text_append(line, room, " %s", word_quote(word, rewrite->target.path));
 	const size_t len = strlen(line);
 
-	if (!words_append(line, room, guard->duty.argv))
+	if (!text_append_words(line, room, guard->duty.argv))
 		snprintf(line + len, room - len, " COMMAND");
 	say("cannot guard %s: guard takes a name, not a file; "
-	    "flock locks the file, with no flags of guard but -s, -n, -w, -E, -o and -F: flock%s",
+	    "flock locks files, and knows guard's -s, -n, -w, -E, -o and -F, so use that: flock%s",
 		rewrite->target.name, line);
 }
 
 void rewrite_say(struct rewrite *rewrite, const struct guard *guard)
 {
 	static const char *const hints[] = {
-		[TARGET_TEXT] = "lokt name makes one of such a text",
-		[TARGET_LOCK] = "the lock at that path has one",
+		[TARGET_TEXT] =
+			"a name has only A-Z a-z 0-9 . _ -, so use the one that lokt name makes of it",
+		[TARGET_LOCK] = "give the name of the lock at that path",
 		[TARGET_FOREIGN] =
-			"no name excludes flock on that file, so give all its jobs this one",
+			"guard does not lock files, so it cannot keep out a job that uses flock on that file; switch all those jobs to one name",
 	};
 
 	if (rewrite->kind == TARGET_FILE)

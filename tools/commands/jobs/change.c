@@ -120,7 +120,7 @@ static int refusal_explain(
 		return refusal_say(mount, DEED_READ, name, err, 0);
 	if (change->uid != RECORDS_ANY_USER)
 		user_spell(user, change->uid);
-	say("the mount remembers no job %s%s%s; %s jobs --all lists them", name,
+	say("the mount remembers no job %s%s%s; to list all jobs: %s jobs --all", name,
 		*user ? " of " : "", user, advice_lokt());
 	return CODE_NOT_FOUND;
 }

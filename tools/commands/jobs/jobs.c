@@ -50,7 +50,7 @@ static int pattern_accept(const struct args *args, const char *pattern)
 static int html_check(struct jobs_options *options, struct args *args)
 {
 	if (options->html && (options->json || options->trouble))
-		return args_refuse(args, "--html prints the whole board as a page; leave out --%s",
+		return args_refuse(args, "--html prints the whole table as a page; leave out --%s",
 			options->json ? "json" : "trouble");
 	if (!options->since)
 		return CODE_OK;
@@ -160,7 +160,7 @@ static void unmatched_say(const struct job_rows *rows, const char *pattern)
 	if (nearest)
 		say("no job matches %s; the nearest is %s", pattern, nearest);
 	else
-		say("no job matches %s; %s jobs --all lists them", pattern, advice_lokt());
+		say("no job matches %s; to list all jobs: %s jobs --all", pattern, advice_lokt());
 	known_finish(&known);
 }
 

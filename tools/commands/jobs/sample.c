@@ -43,7 +43,7 @@ static bool mount_refuses(const struct mount *mount)
 	const bool refuses = metrics && strstr(metrics, "\nlokt_log_writable 0");
 
 	if (refuses)
-		say("no job can start: the mount cannot write its log; run %s doctor",
+		say("no job can start: the mount cannot write its log; to find the cause: %s doctor",
 			advice_lokt());
 	free(metrics);
 	return refuses;
@@ -111,7 +111,7 @@ static void failure_say(struct sample *sample, int err)
 {
 	if (err == ETIMEDOUT)
 		snprintf(sample->said, SAMPLE_SAID,
-			"cannot read the jobs: the mount has not answered in %d s; run %.1024s doctor",
+			"cannot read the jobs: the mount has not answered in %d s; to find the cause: %.1024s doctor",
 			PATIENCE_MS / 1000, advice_lokt());
 	else
 		snprintf(sample->said, SAMPLE_SAID, "cannot read the jobs: %s", strerror(err));

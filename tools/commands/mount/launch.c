@@ -11,6 +11,7 @@
 
 #include "base/json.h"
 #include "base/output.h"
+#include "base/str.h"
 #include "base/system.h"
 #include "client/mount/mount.h"
 #include "client/setup/mounts.h"
@@ -160,6 +161,14 @@ static bool folder_has_files(const char *path)
 	return count > 2; /* beside . and .. */
 }
 
+const char *launch_flags_text(const struct launch *launch)
+{
+	char word[WORD_QUOTED];
+
+	return str("%s%s", str_if(launch->wanted, " -o %s", word_quote(word, launch->wanted)),
+		launch->boot ? " --boot" : "");
+}
+
 /* Returns false after a message if a new lock service there is surely a mistake. `had` are the options without the wanted ones. */
 static bool novelty_check(const struct launch *launch, const char *had)
 {
@@ -170,8 +179,8 @@ static bool novelty_check(const struct launch *launch, const char *had)
 	if (launch->state == POINT_DEAD)
 		say("the dead mount at %s is cleared, but has no state directory here; "
 		    "if it was a bind mount, repair the original and bind it again; for a new lock service: "
-		    "lokt mount %s",
-			launch->point, word_quote(word, launch->point));
+		    "lokt mount %s%s",
+			launch->point, word_quote(word, launch->point), launch_flags_text(launch));
 	else if (folder_has_files(launch->point))
 		say("a mount would hide the files in %s; name an empty or a new folder",
 			launch->point);
@@ -192,7 +201,7 @@ static void losses_say(const struct launch *launch, const char *had, bool noted)
 	if (*lost)
 		say("-o replaces the earlier options; changed or left out: %s", lost);
 	else if (!noted && !launch->wanted && (state_has(had, "end") || state_has(had, "cluster")))
-		say("an older loktfs served %s and did not note its options; only its state directory is used again",
+		say("an older loktfs was mounted at %s and did not record its options; only its state directory is used again",
 			launch->point);
 }
 
@@ -206,8 +215,9 @@ static void search_allow(const char *folder)
 
 /* fusermount3 searches the mount point and its parent as root, which has only the rights of others on NFS with root_squash.
  * Earlier versions made the default folders with mode 0700. */
-static int point_make(const char *point)
+static int point_make(const struct launch *launch)
 {
+	const char *point = launch->point;
 	const mode_t mask = umask(0);
 	const int err = folder_make(point, geteuid() == 0 ? 0755 : 0711);
 	char parent[PATH_MAX];
@@ -218,8 +228,8 @@ static int point_make(const char *point)
 		search_allow(point);
 	}
 	if (err)
-		say("cannot create %s: %s; name another folder: lokt mount DIR", point,
-			strerror(err));
+		say("cannot create %s: %s; name another folder: lokt mount DIR%s", point,
+			strerror(err), launch_flags_text(launch));
 	return err;
 }
 
@@ -250,7 +260,7 @@ int launch_prepare(struct launch *launch)
 	losses_say(launch, had, last == CODE_OK);
 	launch->known = true;
 	launch->unnoted = last != CODE_OK;
-	return point_make(launch->point) != 0 ? CODE_ERROR : CODE_OK;
+	return point_make(launch) != 0 ? CODE_ERROR : CODE_OK;
 }
 
 int launch_run(const struct launch *launch)

@@ -19,6 +19,7 @@ enum point_state {
 struct launch {
 	char point[PATH_MAX]; /* the absolute path of the mount point */
 	const char *wanted;   /* the value of -o, or NULL */
+	bool boot;            /* true with --boot */
 	enum point_state state;
 	int err;          /* the errno from accessing the existing mount, or 0 */
 	bool allow_other; /* true if the existing mount has the option allow_other */
@@ -32,6 +33,9 @@ struct launch {
 /* Finds out whether a lokt mount contains `path`, and whether that mount works. Sets the members `point`, `state`, `err`
  * and `allow_other`. If there is no such mount, `path` becomes the mount point. */
 void launch_look(struct launch *launch, const char *path);
+
+/* Returns the user's -o and --boot, each after a blank, for a suggested `lokt mount`. The result lasts until str_release(). */
+const char *launch_flags_text(const struct launch *launch);
 
 /* Returns the pid of the loktfs server of the running mount at launch::point, or 0 if that process is not visible. */
 pid_t launch_server(const struct launch *launch);

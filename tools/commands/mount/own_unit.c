@@ -228,14 +228,13 @@ bool own_unit_add(const char *point)
 	if (!unit_locate(&unit, point) || geteuid() == 0 || !systemd_runs() ||
 		!(own_systemd_is_usable() || own_systemd_lingers())) {
 		boot_cron_advise(advice, point);
-		say("cannot mount at boot: systemd does not run, or has no unit for this; %s",
+		say("cannot mount at boot: systemd is not running here, or has no unit for this mount; %s",
 			advice);
 		return false;
 	}
 	if (!own_systemd_linger()) {
 		own_linger_advise(advice, sizeof(advice), point);
-		say("cannot mount at boot yet: " OWN_NO_LINGERING "; this line mends that: %s",
-			advice);
+		say("cannot mount at boot yet: " OWN_NO_LINGERING "; to allow that: %s", advice);
 		return false;
 	}
 	if (!unit_enable(&unit))

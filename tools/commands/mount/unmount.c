@@ -56,7 +56,7 @@ static int point_choose(char point[PATH_MAX])
 	} else if (geteuid() == 0 && setup_find(&setup, NULL) == SETUP_ENABLED) {
 		strcpy(point, setup.point);
 	} else if (!own_unit_find(point)) {
-		say("there is no lokt mount to end");
+		say("there is no lokt mount to unmount");
 		return CODE_NOT_FOUND;
 	}
 	return CODE_OK;
@@ -192,7 +192,7 @@ static bool daemon_end(struct launch *launch, const cJSON *status, pid_t server)
 		mount_detach(point);
 	if (!mounts_find(point, &(struct mount_line){0}))
 		return true;
-	say("%s is still mounted; run %s doctor", point, advice_lokt());
+	say("%s is still mounted; to find the cause: %s doctor", point, advice_lokt());
 	return false;
 }
 
@@ -205,7 +205,7 @@ static void end_print(const char *point, int left, int watched)
 	word_quote(word, own_point_spell(known, point));
 	if (left)
 		say_result(
-			"%s is unmounted; what still lasts of this comes back with: lokt mount %s",
+			"%s is unmounted; whatever is listed above and has not expired comes back with: lokt mount %s",
 			known, word);
 	else if (watched)
 		say_result(
@@ -214,7 +214,7 @@ static void end_print(const char *point, int left, int watched)
 		say_result("%s is unmounted", known);
 	if (watched && hints_are_wanted())
 		say("this mount watched %d job%s; "
-		    "another mount watches a job only after its next start there, or after lokt export and lokt import",
+		    "another mount watches a job only after the job has run there, or after lokt export and lokt import",
 			watched, watched == 1 ? "" : "s");
 }
 
@@ -236,7 +236,7 @@ static int serving_end(struct launch *launch, bool force)
 	else if (!force && launch->state == POINT_SERVING)
 		users = suspects_print(&mount);
 	if (users > 0) {
-		say("%s stays mounted, since processes use these locks; to end it anyway: %s unmount --force %s",
+		say("%s is still mounted, because processes are using its locks; to unmount it anyway: %s unmount --force %s",
 			mount.root, remount_words("lokt", false), word_quote(word, mount.root));
 	} else {
 		const int left = locks_print(&mount, status, false);
@@ -270,7 +270,7 @@ static int unreadable_end(struct launch *launch, uid_t owner, bool force)
 	word_quote(word, launch->point);
 	remount_sudo_word(lokt, "lokt");
 	if (owner == geteuid())
-		say("cannot see whether the private mount at %s is in use; to end it anyway: lokt unmount --force %s",
+		say("cannot see whether the private mount at %s is in use; to unmount it anyway: lokt unmount --force %s",
 			launch->point, word);
 	else
 		say("%s is the private mount of %s, so root cannot see whether jobs use it; "
@@ -294,14 +294,15 @@ static int unmount_run(const char *where, bool force)
 		return removed ? CODE_OK : CODE_NOT_FOUND;
 	}
 	if (geteuid() != 0 && mounts_find(launch.point, &mounted) && mounted.owner != geteuid()) {
-		say("%s is another user's mount; to end it for all: %s unmount %s", launch.point,
-			remount_words("lokt", true), word_quote(word, launch.point));
+		say("%s is another user's mount; to unmount it for all users: %s unmount%s %s",
+			launch.point, remount_words("lokt", true), force ? " --force" : "",
+			word_quote(word, launch.point));
 		return CODE_NOT_YOURS;
 	}
 	path_resolve(real, where);
 	if (strcmp(real, launch.point) != 0 && where != getenv("LOKT_MOUNT")) {
-		say("%s is no mount point; to end the whole mount: lokt unmount %s", where,
-			word_quote(word, launch.point));
+		say("%s is no mount point; to unmount the whole mount: lokt unmount%s %s", where,
+			force ? " --force" : "", word_quote(word, launch.point));
 		return CODE_USAGE;
 	}
 	if (launch.err == EACCES && mounts_find(launch.point, &mounted))

@@ -110,8 +110,8 @@ static void holds_warn(const struct site *site)
 
 	if (holds > 0)
 		say("%" PRId64 " open hold%s not exported; "
-		    "let such jobs end before another mount grants their locks (see lokt status)",
-			holds, holds == 1 ? " is" : "s are");
+		    "let such jobs end before another mount grants their locks; to list them: %s status",
+			holds, holds == 1 ? " is" : "s are", advice_lokt());
 }
 
 int export_main(int argc, char **argv)
@@ -133,9 +133,11 @@ int export_main(int argc, char **argv)
 	if (!args_parse(&args, argc, argv, &code))
 		return code;
 	if (args.noperands > 1 || (args.noperands == 1 && strcmp(args.operands[0], "-") != 0))
-		return args_refuse(&args, "it takes no file name; use lokt export >FILE");
+		return args_refuse(&args,
+			"it takes no file name; redirect its output instead: lokt export >FILE");
 	if (isatty(STDOUT_FILENO))
-		return args_refuse(&args, "standard output is a terminal; use lokt export >FILE");
+		return args_refuse(&args,
+			"standard output is a terminal; redirect it to a file: lokt export >FILE");
 	if ((code = site_open(&site, "export", where)) == CODE_OK)
 		code = archive_fill(&site, &archive) && archive_seal(&archive, &text)
 			? text_print(&text)

@@ -39,7 +39,8 @@ static int rights_check(const struct site *site, int err)
 			site->verb, remount_program(site->mount.root),
 			word_quote(root, site->mount.root));
 	else if (err == EIO && cluster_trouble(trouble, cluster))
-		say("cannot %s: %s; run %s doctor", site->verb, trouble, advice_lokt());
+		say("cannot %s: %s; to find the cause: %s doctor", site->verb, trouble,
+			advice_lokt());
 	else if (err)
 		mount_failure_say(&site->mount, err);
 	cJSON_Delete(cluster);
@@ -79,8 +80,8 @@ static bool jobs_read(struct site *site)
 	cJSON_Delete(site->jobs);
 	site->jobs = records_read(&site->mount, NULL);
 	if (!site->jobs && errno != ENOENT)
-		say("cannot %s: cannot read jobs.json: %s; run lokt doctor", site->verb,
-			strerror(errno));
+		say("cannot %s: cannot read jobs.json: %s; to find the cause: %s doctor",
+			site->verb, strerror(errno), advice_lokt());
 	else if (json_is(site->jobs, "unknown", "loading"))
 		say("cannot %s: this host is loading the cluster's state; try again", site->verb);
 	else
@@ -97,8 +98,8 @@ bool site_read(struct site *site)
 	cJSON_Delete(site->status);
 	site->status = mount_status_path(&site->mount, NULL, path) ? NULL : json_read_raw(path);
 	if (!site->status)
-		say("cannot %s: cannot read status.json: %s; run lokt doctor", site->verb,
-			strerror(errno));
+		say("cannot %s: cannot read status.json: %s; to find the cause: %s doctor",
+			site->verb, strerror(errno), advice_lokt());
 	return site->status != NULL;
 }
 

@@ -214,6 +214,7 @@ static int target_explain(const struct target *target, bool json)
 		json_print(&reasons, &trouble, &advice);
 	else
 		text_print(target, &reasons, &trouble, &advice);
+	near_say(&target->mount, target->name);
 	cron_namesakes_say(&target->mount, target->name);
 	trouble_finish(&trouble);
 	reasons_finish(&reasons);

@@ -267,7 +267,7 @@ static void take_advise(
 		guard_advise(advice, reasons, "shares it with its holders at once", " --shared");
 	if (open && holder->slots > lock->used)
 		guard_advise(advice, reasons, "takes a free slot at once", slots);
-	if (lock->freeze.json)
+	else if (lock->freeze.json)
 		guard_advise(advice, reasons,
 			"waits for the thaw and its turn; --timeout DUR limits the wait",
 			str("%s --wait", slots));

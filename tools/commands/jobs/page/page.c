@@ -231,16 +231,14 @@ bool page_print(const struct page *page)
 {
 	struct page_variant bare = {.page = page};
 	struct markup markup = {.out = stdout};
-	char failure[LINE_TEXT];
 	char *text =
 		page->rows->count > 0 ? timed_call_with(PATIENCE_MS, -1, writer_run, page) : NULL;
 
 	if (page->rows->count > 0 && !text) {
-		snprintf(failure, sizeof(failure),
-			"cannot read the log for the timeline: %s; run lokt doctor",
-			strerror(errno));
-		say("%s", failure);
-		bare.failure = failure;
+		bare.failure = str(
+			"cannot read the log for the timeline: %s; to find the cause: %s doctor",
+			strerror(errno), advice_lokt());
+		say("%s", bare.failure);
 	}
 	if (text)
 		fputs(text, stdout);

@@ -1,0 +1,76 @@
+/* See shell_advice.h. */
+#include "shell_advice.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/output.h"
+#include "base/str.h"
+#include "core/base/word.h"
+
+/* The arguments before `--`, and NULL after them. The advice has a placeholder instead if they are too many. */
+static char *own_words[64];
+
+void shell_advice_prepare(int argc, char **argv)
+{
+	size_t count = 0;
+
+	while (count < (size_t)argc && strcmp(argv[count], "--") != 0)
+		count++;
+	if (count < sizeof(own_words) / sizeof(*own_words))
+		memcpy(own_words, argv, count * sizeof(*argv));
+}
+
+/* Returns the user's command line up to `--`. */
+static const char *head_text(void)
+{
+	char words[WORD_QUOTED] = "";
+
+	if (!*own_words || !text_append_words(words, sizeof(words), own_words))
+		return "lokt guard NAME";
+	return str("lokt guard%s", words);
+}
+
+/* Returns true if only a shell understands this first word of a command. */
+static bool needs_shell(const char *word)
+{
+	static const char *const builtins[] = {"cd", ".", "source", "export"};
+	const size_t name = strspn(word, WORD_PLAIN);
+
+	for (size_t i = 0; i < sizeof(builtins) / sizeof(*builtins); i++)
+		if (strcmp(word, builtins[i]) == 0)
+			return true;
+	return name > 0 && word[name] == '=';
+}
+
+/* For a whole line in one argument, as in `-- "make all"`. Under -c only the last command of a pipe decides the outcome. */
+static const char *string_advise(const char *line)
+{
+	char word[WORD_QUOTED] = "'THE WHOLE LINE'";
+
+	if (strlen(line) < PATH_MAX)
+		word_quote(word, line);
+	if (strchr(line, '|'))
+		return str("; -- runs no shell, so start one that reports each failure in a pipe: "
+			   "%s -- bash -o pipefail -c %s",
+			head_text(), word);
+	return str("; -- runs no shell, so give a shell command with -c instead: %s -c %s",
+		head_text(), word);
+}
+
+/* The user's shell has kept the rest of a line such as `cd /srv && make` for itself, so we cannot show the whole line. */
+static const char *builtin_advise(void)
+{
+	return str(
+		"; it needs a shell, so give guard the whole line with -c instead of --: %s -c 'THE WHOLE LINE'; "
+		"-c hides failures in a pipe, so for a pipe use: %s -- bash -o pipefail -c 'THE WHOLE LINE'; "
+		"for a ';' or a secret, see \"LINES WITH A NOTE\" in lokt-jobs(7)",
+		head_text(), head_text());
+}
+
+const char *shell_advice(char *const *command, bool missing)
+{
+	if (missing && !command[1] && strpbrk(command[0], " \t;&|<>"))
+		return string_advise(command[0]);
+	return needs_shell(command[0]) ? builtin_advise() : "";
+}
