@@ -48,8 +48,7 @@ const char *foreign_text(const struct mount *mount, const cJSON *status, const c
 	if (json_object(status, "holder"))
 		state = obstacle_text(status);
 	return str("%s: not yours%s%s", state, deed,
-		has_other_label(&caller, status) ? ", because it has another label (see --owner)"
-						 : "");
+		has_other_label(&caller, status) ? ", it has another label" : "");
 }
 
 const char *lease_terms_text(int64_t ttl_ms, const char *label)

@@ -88,6 +88,7 @@ code 64 guard ./backup true
 told "'./backup' is not a name"
 
 # ---- a shell's line after -- ----
+PATH=$LOKT_BUILD:/usr/bin:/bin # a folder that the user may not search would make the exit code 126
 code 127 guard x --owner ci -- 'echo hi'
 advises "lokt guard x --owner ci -c 'echo hi'"
 code 127 guard x -- 'false | cat'

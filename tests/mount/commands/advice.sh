@@ -97,7 +97,7 @@ code 1 status
 follow 0 'restart it' # in a container, a line about mount propagation comes first
 lokt_started
 code 0 exists z
-"$LOKTFS" -o "state=$S" "$M" 2>&1 >"$T/said"
+"$LOKTFS" -o "state=$S" "$M" >"$T/said" 2>&1
 follow 0
 "$LOKT" doctor 2>&1 | tail -n 1 >"$T/said"
 follow 0

@@ -32,7 +32,7 @@ code_as "$bob" 0 lock other 1h
 hold_as "$carol" holder prod-cache
 code 0 declare 'prod-*' --user "$ada" --group $web
 same "the losers" "prod-cache $carol prod-cron $bob prod-db $dave prod-web $bob" \
-	"$(sed -nE 's/^lokt: (.*): its recent user ([0-9]+) loses.*/\1 \2/p' said | sort | xargs)"
+	"$(sed -nE 's/^lokt: (.*): its recent user ([0-9]+) may no longer.*/\1 \2/p' said | sort | xargs)"
 same "what they have" "cooldown freeze hold lease" "$(sed -nE 's/.* still has a ([a-z]+);.*/\1/p' said | sort | xargs)"
 check "the commands" sh -ec "$(sed -n 's/.*to end it: //p' said)"
 same "what is left" '[["other"],[]]' "$(jq -c '[[.locks[].name], .freezes]' "$M/status.json")"

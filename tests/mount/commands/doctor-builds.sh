@@ -18,13 +18,13 @@ PATH=$T/other:$PATH code 0 doctor
 told "warn  version      lokt and the serving loktfs are $this, but $T/other/loktfs is $other — install both from the newer build"
 check "the upgrade" other/loktfs --upgrade "$M"
 PATH=$T/other:$PATH code 0 doctor
-told "warn  version      lokt is $this, but loktfs $other serves the mount — install both from the newer build, then run "
+told "warn  version      lokt is $this, but loktfs $other serves the mount — install both from the newer build, then upgrade it with: "
 told "loktfs --upgrade '$M'"
 
 # This build is installed again.
 code 0 doctor
-told "warn  version      lokt and the installed loktfs are $this, but loktfs $other serves the mount — run "
-check "the advice" eval "$(sed -n 's/^warn  version .* — run //p' said)"
+told "warn  version      lokt and the installed loktfs are $this, but loktfs $other serves the mount — upgrade it with: "
+check "the advice" eval "$(sed -n 's/^warn  version .* — upgrade it with: //p' said)"
 lokt_started
 code 0 doctor
 told "ok    version      lokt and loktfs are $this"
@@ -60,4 +60,4 @@ sed "s/${version//./[.]}/0.9.99/g" "$LOKTFS" >other/older && chmod +x other/olde
 check "the way back" other/older --upgrade "$M"
 lokt_started
 code 0 doctor
-told "but loktfs 0.9.99 ($commit) serves the mount — run "
+told "but loktfs 0.9.99 ($commit) serves the mount — upgrade it with: "

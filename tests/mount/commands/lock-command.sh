@@ -37,7 +37,7 @@ same "unlock --json" "{\"name\":\"y\",\"released\":[$token]}" "$("$LOKT" --json 
 # ---- labels ----
 code 0 lock r --owner stage-1
 code 4 unlock r
-told "not yours, because it has another label (see --owner); ask its holder"
+told "not yours, it has another label; ask its holder"
 code 4 unlock r --owner stage-2
 code 2 lock r --owner stage-2
 told "r is held by stage-1 (lease, "

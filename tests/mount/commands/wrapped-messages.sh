@@ -11,7 +11,7 @@ export LOKT_MOUNT=$M
 
 # fits CODE LINE: the shell line ends with this code on a terminal, where only a command or a path is wider than 80 columns.
 fits() {
-	shows 80x80 env "LOKT_MOUNT=$M" "PATH=$PATH" bash -c "$2"
+	shows 80x80 env "LOKT_MOUNT=$M" "PATH=$LOKT_BUILD:/usr/bin:/bin" bash -c "$2"
 	sees "^code $1, "
 	same "long lines of: $2" "" "$(screen | LC_ALL=C.UTF-8 grep -E '^.{81}' | grep -vE '^ *[^ ]+$|^ {4,}[^ ]*(lokt|fusermount3) ')"
 }

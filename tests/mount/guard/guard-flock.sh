@@ -40,11 +40,13 @@ same "the shell of -c" "$BASH" "$(<"$T/said")"
 SHELL='' code 0 guard x -c 'echo "$0"'
 same "the default shell" /bin/sh "$(<"$T/said")"
 for wrong in '-x -s x -c true' '-x --slots 2 x -c true' 'x -c echo hello' 'x -c true -- true' 'x -c' \
-	"-- $LOKT true" '-- ./x.lock'; do
+	'-- ./x.lock'; do
 	# shellcheck disable=SC2086
 	code 64 guard $wrong
 	refute "a line is advised for: $wrong" grep ': lokt guard' "$T/said"
 done
+code 64 guard -- "$LOKT" true
+told ": lokt guard NAME -- $LOKT true"
 
 # These only look like flock's.
 code 0 guard --wait 10 -- lokt exists 10

@@ -65,7 +65,7 @@ wait_until 60 has_told fourth 2 || fail "a waiter that has moved up does not tel
 same "its second notice" "rig is held by beta; waiting, with 2 ahead of you" "$(notices fourth | tail -n +2)"
 same "the notices in the background" "rig is held by alpha; waiting, with 1 ahead of you" "$(notices background)"
 same "the notices with -q" "" "$(notices quiet)"
-same "the notices without a terminal" "lokt: rig is held by alpha; waiting" "$(sed 's/ (.*)//' mail)"
+same "the notices without a terminal" "lokt: rig is held by alpha; waiting" "$(sed -n '/^lokt: /s/ (.*)//p' mail)"
 die TERM $mailed
 
 # ---- in another pid namespace the waiter cannot find itself ----

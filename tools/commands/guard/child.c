@@ -49,11 +49,11 @@ int command_exec(char **argv, int fd)
 		return CODE_ERROR;
 	}
 	execvp(argv[0], argv);
-	const bool missing = errno == ENOENT;
+	const int err = errno;
 
-	say("%s: %s%s", argv[0], missing ? "command not found" : strerror(errno),
-		shell_advice(argv, missing));
-	return missing ? 127 : 126;
+	say("%s: %s%s", argv[0], err == ENOENT ? "command not found" : strerror(err),
+		shell_advice(argv));
+	return err == ENOENT ? 127 : 126;
 }
 
 /* In the new process: becomes the command, or ends. */

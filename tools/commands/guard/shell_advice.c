@@ -1,8 +1,8 @@
 /* See shell_advice.h. */
 #include "shell_advice.h"
 
-#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/output.h"
 #include "base/str.h"
@@ -68,9 +68,9 @@ static const char *builtin_advise(void)
 		head_text(), head_text());
 }
 
-const char *shell_advice(char *const *command, bool missing)
+const char *shell_advice(char *const *command)
 {
-	if (missing && !command[1] && strpbrk(command[0], " \t;&|<>"))
+	if (!command[1] && strpbrk(command[0], " \t;&|<>") && access(command[0], F_OK) != 0)
 		return string_advise(command[0]);
 	return needs_shell(command[0]) ? builtin_advise() : "";
 }

@@ -2,13 +2,10 @@
 #ifndef TOOLS_GUARD_SHELL_ADVICE_H
 #define TOOLS_GUARD_SHELL_ADVICE_H
 
-#include <stdbool.h>
-
 /* Remembers guard's name and flags, which the advice repeats. Call it before args_parse(), which overwrites `argv`. */
 void shell_advice_prepare(int argc, char **argv);
 
-/* Returns the end of the message about a `command` that could not be run, or "" if a shell would not help. `missing` is true if
- * its program was not found. */
-const char *shell_advice(char *const *command, bool missing);
+/* Returns the end of the message about a `command` that could not be run, or "" if a shell would not help. */
+const char *shell_advice(char *const *command);
 
 #endif
