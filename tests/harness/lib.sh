@@ -61,10 +61,17 @@ lib_mounts() {
 
 # lib_daemons: prints every process that lokt_start noted and that still serves below $T.
 lib_daemons() {
-	local pid words
+	local pid words tries
 	[ -f "$T/daemons" ] || return 0
 	while read -r pid; do
-		{ mapfile -d '' words <"/proc/$pid/cmdline"; } 2>/dev/null && [[ ${words[*]} = *"$T/"* ]] && echo "$pid"
+		# A process has no command line during an exec, and the supervisor execs just after an upgrade has returned.
+		for ((tries = 0; tries < 100; tries++)); do
+			words=()
+			{ mapfile -d '' words <"/proc/$pid/cmdline"; } 2>/dev/null
+			if [ ${#words[@]} -gt 0 ] || lib_dead "$pid"; then break; fi
+			sleep 0.02
+		done
+		[[ ${words[*]} = *"$T/"* ]] && echo "$pid"
 	done < <(sort -u "$T/daemons")
 }
 
