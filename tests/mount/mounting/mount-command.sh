@@ -87,7 +87,7 @@ told "now serves all users at /mnt/lokt"
 refute "a hint without a terminal" grep "prefer this mount" "$T/said"
 user 3 exists kept
 told "are separate from those of your own mount at $own"
-told "end yours: lokt unmount $own"
+told "unmount yours: lokt unmount $own"
 user 0 exists kept --mount "$own"
 user 0 mount
 told "at /mnt/lokt"
