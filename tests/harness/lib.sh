@@ -59,6 +59,13 @@ lib_mounts() {
 	awk -v t="$T/" 'index($5, t) == 1 { print $5 }' /proc/self/mountinfo | sort -r
 }
 
+# lib_dead PID: the process has ended, though it may not be reaped yet.
+lib_dead() {
+	local stat
+	{ stat=$(<"/proc/$1/stat"); } 2>/dev/null || return 0
+	[[ ${stat##*) } == Z* ]]
+}
+
 # lib_daemons: prints every process that lokt_start noted and that still serves below $T.
 lib_daemons() {
 	local pid words tries
@@ -486,13 +493,6 @@ lokt_die() {
 	crash_send "${1:-KILL}" "$D" || fail "no server $D to kill"
 	wait_until 5 lib_dead "$D" || fail "the server survived SIG${1:-KILL}"
 	lokt_started
-}
-
-# lib_dead PID: the process has ended, though it may not be reaped yet.
-lib_dead() {
-	local stat
-	{ stat=$(<"/proc/$1/stat"); } 2>/dev/null || return 0
-	[[ ${stat##*) } == Z* ]]
 }
 
 # freezable WHAT SERVER PID: the process can be stopped after the server, as in a suspend. SIGSTOP wakes it as the freezer
