@@ -59,9 +59,9 @@ lokt_sources = files(
   'commands/top/source.c', 'commands/top/top.c', 'commands/top/trouble_pane.c',
   'commands/why/why.c', 'commands/why/why_output.c', 'commands/why/why_prefix.c',
   'explain/cooldown.c', 'explain/declaration.c', 'explain/event.c', 'explain/frozen.c', 'explain/leases.c', 'explain/near.c',
-  'explain/obstacle.c', 'explain/party.c', 'explain/ranges.c', 'explain/refusal.c', 'explain/spared.c', 'explain/unlocking.c', 'explain/waiting.c',
+  'explain/obstacle.c', 'explain/party.c', 'explain/ranges.c', 'explain/refusal.c', 'explain/spared.c', 'explain/waiting.c',
   'explain/why/advice.c', 'explain/why/advice_print.c', 'explain/why/awaited.c', 'explain/why/clues.c', 'explain/why/heirs.c',
-  'explain/why/lockfile.c', 'explain/why/reasons.c', 'explain/why/victims.c',
+  'explain/why/lockfile.c', 'explain/why/reasons.c', 'explain/why/unlocking.c', 'explain/why/victims.c',
 )
 # The page of lokt jobs --html is part of the program. Meson itself needs Python.
 lokt_sources += custom_target('page_parts.c', output: 'page_parts.c', command: [find_program('python3'), '@INPUT@', '@OUTPUT@'],

@@ -17,6 +17,7 @@
 #define PROGRAMS_WITH_WORD " lokt sudo ssh systemctl etcdctl modprobe sysctl "
 #define PROGRAMS_WITH_OPTION                                                                       \
 	" loktfs fusermount3 flock mount umount crontab @reboot export echo kill ln mv rm rmdir "
+#define PROGRAMS_WITH_PATH " lokt loktfs fusermount3 " /* these may be outside the user's PATH */
 
 struct sheet {
 	struct text *out;
@@ -84,27 +85,38 @@ static bool is_option(const char *word)
 	return word[0] == '-' && word[1] != ' ';
 }
 
-/* Returns true if `programs` lists the word. That may be a path, with or without quotes. */
-static bool is_program(const char *word, const char *programs)
+/* Returns true if `list` has the text from `from` to `to`, between blanks. */
+static bool is_listed(const char *from, const char *to, const char *list)
 {
-	const char *end = word_end(word), *name;
 	char needle[WORD_MAX + 3] = " ";
+
+	if (to <= from || to - from > WORD_MAX)
+		return false;
+	strcpy(mempcpy(needle + 1, from, (size_t)(to - from)), " ");
+	return strstr(list, needle) != NULL;
+}
+
+/* Returns true if the word is the path of a program, with or without quotes. The mount point /mnt/lokt looks like one too, so
+ * the next word decides. */
+static bool path_is_command(const char *word)
+{
+	const char *end = word_end(word), *next = blanks_skip(end), *name;
 
 	if (*word == '\'' && end[-1] == '\'')
 		end--;
 	for (name = end; name > word && name[-1] != '/';)
 		name--;
-	if (end == name || end - name > WORD_MAX)
-		return false;
-	strcpy(mempcpy(needle + 1, name, (size_t)(end - name)), " ");
-	return strstr(programs, needle) != NULL;
+	return is_listed(name, end, PROGRAMS_WITH_PATH) &&
+		(is_option(next) || is_listed(next, word_end(next), " mount unmount "));
 }
 
 static bool is_command(const char *word)
 {
-	if (is_program(word, PROGRAMS_WITH_WORD))
+	if (is_listed(word, word_end(word), PROGRAMS_WITH_WORD))
 		return *word_after(word) != '\0';
-	return is_program(word, PROGRAMS_WITH_OPTION) && !is_ordinary(word_after(word));
+	if (is_listed(word, word_end(word), PROGRAMS_WITH_OPTION))
+		return !is_ordinary(word_after(word));
+	return path_is_command(word);
 }
 
 /* Returns the end of an offered command, which includes a ';' before the next clause. */
@@ -127,18 +139,28 @@ static const char *aside_end(const char *word)
 	return word_end(word);
 }
 
+/* Returns true if the word after `word` seems to be a further argument, and not the rest of the sentence. */
+static bool argument_follows(const char *word)
+{
+	return !strchr(PUNCTUATION, word_end(word)[-1]) && !is_ordinary(word_after(word));
+}
+
 /* Returns the end of the words that must share a line with `word`: an option and its value, a command that a sentence
  * mentions, or a short remark in parentheses. */
 static const char *phrase_end(const char *word, size_t room)
 {
-	const bool has_arguments = is_command(word) || is_option(word);
-	const char *end = word_end(is_command(word) ? word_after(word) : word);
-
 	if (*word == '(' && width_of(word, aside_end(word)) <= room / 2)
 		return aside_end(word);
-	while (has_arguments && !strchr(PUNCTUATION, end[-1]) && !is_ordinary(blanks_skip(end)))
-		end = word_end(blanks_skip(end));
-	return end;
+	if (!is_command(word)) {
+		const bool has_value =
+			is_option(word) && argument_follows(word) && !is_option(word_after(word));
+
+		return word_end(has_value ? word_after(word) : word);
+	}
+	word = word_after(word);
+	while (argument_follows(word))
+		word = word_after(word);
+	return word_end(word);
 }
 
 /* Returns the end of a clause, which is after a ';', a full stop, or a colon that offers a command. Prefixes such as
@@ -199,7 +221,8 @@ static void clause_add(struct sheet *sheet, const char *word, const char *end)
 static void sentence_add(struct sheet *sheet, const char *word, const char *end)
 {
 	struct text *out = sheet->out;
-	const bool takes_capital = sheet->used > 0 && is_ordinary(word) && !is_command(word);
+	const bool takes_capital = sheet->used > 0 && is_ordinary(word) &&
+		!is_listed(word, word_end(word), PROGRAMS_WITH_WORD PROGRAMS_WITH_OPTION);
 
 	if (takes_capital && !out->failed && out->data[out->len - 1] == ';')
 		out->data[out->len - 1] = '.';

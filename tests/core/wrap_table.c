@@ -57,7 +57,16 @@ static const struct wrap_row {
 	{30, 6, "it is frozen; to lift that: lokt unfreeze 'prod-*'",
 		"it is frozen.\n      To lift that:\n          lokt unfreeze 'prod-*'\n"},
 
+	{40, 0, HELD "; flock locks it: flock -n a b",
+		HELD ";\nflock locks it:\n    flock -n a b\n"},
+
 	/* These only look like commands. */
+	{40, 0, "lokt: permission denied: /mnt/lokt was mounted privately",
+		"lokt: permission denied: /mnt/lokt was\nmounted privately\n"},
+	{30, 0, "it needs this: /demo/mount — start one",
+		"it needs this: /demo/mount —\nstart one\n"},
+	{36, 0, "it needs --device /dev/fuse --cap-add SYS_ADMIN",
+		"it needs --device /dev/fuse\n--cap-add SYS_ADMIN\n"},
 	{20, 0, "lokt: ssh is held by ada", "lokt: ssh is held by\nada\n"},
 	{30, 0, "lokt: it stays: fusermount3 cannot unmount",
 		"lokt: it stays: fusermount3\ncannot unmount\n"},

@@ -234,7 +234,8 @@ static const char *arguments_text(char *const *words)
 	return text_append_words(text, sizeof(text), words) ? str("%s", text) : " ARG…";
 }
 
-/* Returns what `lokt guard NAME` needs after it, if the user has typed `lokt NAME` and `rest`. */
+/* Returns what `lokt guard NAME` needs after it, if the user has typed `lokt NAME` and `rest`. If flags come before a command that
+ * lacks its `--`, guard itself knows where to put that. */
 static const char *job_text(char *const *rest)
 {
 	bool has_command = false;
@@ -242,12 +243,12 @@ static const char *job_text(char *const *rest)
 	if (*rest && **rest != '-')
 		return str(" --%s", arguments_text(rest));
 	for (char *const *at = rest; *at; at++)
-		has_command |= strcmp(*at, "--") == 0 || strcmp(*at, "-c") == 0;
+		has_command |= **at != '-';
 	return str("%s%s", arguments_text(rest), has_command ? "" : " -- COMMAND");
 }
 
-/* Says what `word` is not, and what was perhaps meant. `rest` has the arguments after it. */
-static int command_refuse(const char *word, char *const *rest)
+/* Says what `word` is not, and what was perhaps meant. `flags` stood before it, and `rest` has the arguments after it. */
+static int command_refuse(const char *word, const char *flags, char *const *rest)
 {
 	const char *near = NULL, *next = *rest;
 	unsigned distance = UINT_MAX;
@@ -261,12 +262,26 @@ static int command_refuse(const char *word, char *const *rest)
 	if (near)
 		say("there is no command '%s'; the nearest is %s (see lokt --help)", word, near);
 	else if (next && command_find(next))
-		say("there is no command '%s'; the command comes first: lokt %s %s%s", word, next,
-			quoted, arguments_text(rest + 1));
+		say("there is no command '%s'; the command comes first: lokt %s %s%s%s", word, next,
+			quoted, flags, arguments_text(rest + 1));
 	else
-		say("there is no command '%s' (see lokt --help); to run something under a lock of that name: lokt guard %s%s",
-			word, quoted, job_text(rest));
+		say("there is no command '%s' (see lokt --help); to run something under a lock of that name: lokt guard %s%s%s",
+			word, quoted, flags, job_text(rest));
 	return CODE_USAGE;
+}
+
+/* Answers a line whose word at `at` is no command. The flags before that word are kept in the advice. */
+static int unknown_answer(char **argv, int at)
+{
+	char *const word = argv[at];
+
+	argv[at] = NULL;
+	const char *flags = arguments_text(argv + 1);
+
+	memmove(argv + 2, argv + 1, (size_t)(at - 1) * sizeof(*argv));
+	argv[1] = word;
+	return guess_answer(word, argv + 2) ? CODE_USAGE
+					    : command_refuse(word, flags, argv + at + 1);
 }
 
 /* `lokt help`, `lokt help COMMAND`, and flags without a command. */
@@ -280,7 +295,7 @@ static int plain_main(const char *word, char *next)
 	if (strcmp(word, "help") == 0 && command)
 		return command->run(1, argv + 1);
 	if (strcmp(word, "help") == 0 && next)
-		return command_refuse(next, (char *[]){NULL});
+		return command_refuse(next, "", (char *[]){NULL});
 	if (strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0 || strcmp(word, "help") == 0) {
 		overview_print(stdout);
 		return CODE_OK;
@@ -317,8 +332,7 @@ static int arguments_run(int argc, char **argv)
 	}
 	if (at == argc || strcmp(argv[at], "help") == 0)
 		return plain_main(argc > 1 ? argv[1] : "", at == 1 && argc > 2 ? argv[2] : NULL);
-	command_lead(argv, at);
-	return guess_answer(argv[1], argv + 2) ? CODE_USAGE : command_refuse(argv[1], argv + 2);
+	return unknown_answer(argv, at);
 }
 
 /* Keeps the exit code if output is lost. After an error code, a script would not release a lease that the command has taken. */

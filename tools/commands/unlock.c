@@ -23,7 +23,7 @@
 #include "core/base/text.h"
 #include "explain/leases.h"
 #include "explain/refusal.h"
-#include "explain/unlocking.h"
+#include "explain/why/unlocking.h"
 #include "explain/why/victims.h"
 #include "client/mount/target.h"
 #include "client/vacancy.h"
@@ -122,6 +122,8 @@ static int unlock_refuse(const struct wish *wish, int err)
 	} else {
 		code = refusal_say(&target->mount, DEED_LEASE, target->name, err, 0);
 	}
+	if (wish->only && (err == ENOENT || err == EPERM))
+		waiters_say(&target->mount, status, wish->only);
 	cJSON_Delete(status);
 	return code;
 }

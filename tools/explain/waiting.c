@@ -19,9 +19,10 @@
 #include "client/mount/request.h"
 
 #define FRONT 3 /* so many waiters renew their notice, so that a crowd does not flood a terminal */
-#define QUIET_S 10 /* the least time between two notices */
-#define LOOK_S 2   /* after that, how often the front of the queue looks for a new holder */
-#define PAUSE_MAX_S 300
+#define QUIET_S 10     /* the least time between two notices */
+#define LOOK_S 2       /* after that, how often the front of the queue looks for a new holder */
+#define PLACES_PER_S 5 /* further back, the pause grows by a second for so many waiters ahead */
+#define PAUSE_MAX_S 120
 
 /* Takes the waiter itself, and all behind it, out of a queue: they are not in its way. Returns false if the queue does not have
  * the waiter's pid, as in a container. */
@@ -66,7 +67,7 @@ static bool news_update(struct waiting_news *news, const cJSON *status, bool fou
 	if (due)
 		*news = (struct waiting_news){.told = true, .holders = holders};
 	if (ahead >= FRONT)
-		news->pause_s = (unsigned)MIN(QUIET_S + ahead - FRONT, PAUSE_MAX_S);
+		news->pause_s = (unsigned)MIN(QUIET_S + ahead / PLACES_PER_S, PAUSE_MAX_S);
 	else
 		news->pause_s = due ? QUIET_S : LOOK_S;
 	return due;

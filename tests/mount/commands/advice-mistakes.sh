@@ -28,17 +28,30 @@ lokt guard rig --owner unwanted -q -- touch started &
 unwanted=$!
 wait_until 10 has rig waiters unwanted || fail "the second job does not wait"
 code 3 unlock rig --force --owner unwanted
-told "only waits for it (pid $unwanted on $(status rig .holder.host))"
+told "only waits for rig (pid $unwanted on $(status rig .holder.host))"
 advises "kill $unwanted"
+code 3 unlock rig --owner unwanted
+advises "kill $unwanted"
+code 3 unlock rig --owner wanted
+told ", and lets the next waiter start"
 kill $unwanted
 wait $unwanted
 refute "the cancelled job has started" test -e started
 check "the holder keeps the lock" has rig holders wanted
 
+# Killing only the `lokt lock` of a script could let the script go on.
+lokt lock rig --owner script --wait -q &
+wait_until 10 has rig waiters script || fail "the lease does not wait"
+code 3 unlock rig --force --owner script
+told "end the script itself"
+refute "kill is advised" grep ': kill' "$T/said"
+die TERM $!
+
 # ---- unlock on one's own guard ----
 code 3 unlock rig
 told "ask its holder"
 code 3 unlock rig --owner wanted --mount "$M"
+told "breaking it kills pid"
 advises "lokt --mount $M unlock rig --force --token $(status rig .holder.token)"
 check "that advice" bash -c "$(sed 's/.*: //' "$T/said")"
 wait $wanted
@@ -46,6 +59,8 @@ same "the exit code of that guard" 137 $?
 
 # ---- unlock --force on a job without guard: a terminal learns that it keeps running ----
 hold holder bare
+code 3 unlock bare
+told "breaking it does not stop its job"
 shows 200x10 "$LOKT" unlock bare --force --mount "$M"
 sees "the job that held it \(pid ${holder:?}\) keeps running"
 die KILL "$holder"
@@ -54,14 +69,22 @@ code 0 unlock bare --force
 refute "a pipe gets that remark" grep 'keeps running' "$T/said"
 die KILL "$holder"
 
+hold first pool@slots=3
+hold second pool@slots=3
+code 3 unlock pool
+advises "lokt status pool"
+let_go "${first:?}" "${second:?}"
+
 # ---- flags are kept ----
+code 64 --mount "$M" deploy make all
+advises "lokt guard deploy --mount $M -- make all"
 code 3 renew gone 90m --owner ci
 advises "lokt lock gone 90m --owner ci"
 code 0 lock mine 1h --owner ci
 code 2 lock mine 2h --owner ci
 advises "lokt renew mine 2h --owner ci"
 code 64 --mount "$M" release mine --owner ci
-advises "lokt unlock mine --mount $M --owner ci"
+advises "lokt unlock --mount $M mine --owner ci"
 code 64 mine guard -n -- true
 advises "lokt guard mine -n -- true"
 code 64 deploy -n -- ./deploy.sh now
@@ -94,8 +117,10 @@ advises "lokt guard x --owner ci -c 'echo hi'"
 code 127 guard x -- 'false | cat'
 refute "the advice for a pipe hides its failure" bash -c "$(sed 's/.*: //' "$T/said")"
 advises "lokt guard x -- bash -o pipefail -c 'false | cat'"
-code 127 guard x -- no-such-program
-same "a plain missing program" "lokt: no-such-program: command not found" "$(<"$T/said")"
+for missing in no-such-program '/no such/program'; do
+	code 127 guard x -- "$missing"
+	same "a missing program" "lokt: $missing: command not found" "$(<"$T/said")"
+done
 
 # ---- guesses ----
 code 64 mosaic --grid 4x4

@@ -62,9 +62,9 @@ refute "a refused line sets no watch" test -e "$M/jobs/other"
 shows 140x20 bash -c '"$0" guard new --overdue-after 26h -- true && "$0" guard new --overdue-after 26h -- true &&
 	"$0" guard quiet -q --overdue-after 26h -- true && "$0" lock leased --owner me --overdue-after 1h' "$LOKT"
 sees '^code 0'
-same "the notices" "lokt: now watching new: lokt jobs will report it if it ever fails, or goes 26 h without a success
+same "the notices" "lokt: now watching new, so lokt jobs will report it if it ever fails, or goes 26 h without a success
 lokt: to stop watching it: lokt jobs --forget new
-lokt: now watching leased: lokt jobs will report it if it ever fails, or goes 1 h without a success
+lokt: now watching leased, so lokt jobs will report it if it ever fails, or goes 1 h without a success
 lokt: to record a success, release the lease with: lokt unlock leased --exit 0 --owner me
 lokt: to stop watching it: lokt jobs --forget leased" "$(screen | grep ^lokt:)"
 

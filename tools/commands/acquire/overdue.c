@@ -40,7 +40,7 @@ static void begin_say(const char *name, const struct request *request, bool leas
 	char time[DURATION_TEXT];
 
 	duration_spell(time, request->overdue_ms);
-	say("now watching %s: lokt jobs will report it if it ever fails, or goes %s without a success",
+	say("now watching %s, so lokt jobs will report it if it ever fails, or goes %s without a success",
 		name, time);
 	if (lease)
 		say("to record a success, release the lease with: %s unlock %s --exit 0%s%s",

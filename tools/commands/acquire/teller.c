@@ -5,6 +5,7 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/output.h"
@@ -16,6 +17,12 @@
 static bool ends_with(pid_t parent)
 {
 	return prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent;
+}
+
+/* The teller shares errno with the waiter, so it must not use sleep(3), which saves errno and writes it back. */
+static bool nap(unsigned seconds)
+{
+	return nanosleep(&(struct timespec){.tv_sec = seconds}, NULL) == 0;
 }
 
 /* Calls `report` in a copy of the teller, because it needs a heap of its own, and may hang in the mount. */
@@ -37,11 +44,11 @@ static int teller_run(void *data)
 {
 	const struct waiting *waiting = data;
 
-	if (!ends_with(waiting->waiter) || sleep(PATIENCE_S) != 0)
+	if (!ends_with(waiting->waiter) || !nap(PATIENCE_S))
 		return 0;
 	signal(SIGCHLD, SIG_DFL); /* or waitpid() fails, and changes the waiter's errno */
 	copy_run(waiting_say, waiting);
-	while (waiting->news && waiting->news->pause_s > 0 && sleep(waiting->news->pause_s) == 0)
+	while (waiting->news && waiting->news->pause_s > 0 && nap(waiting->news->pause_s))
 		copy_run(waiting_renew, waiting);
 	for (;;) /* the kernel may reap it at its exit, and its pid must stay its own */
 		pause();

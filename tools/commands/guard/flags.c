@@ -149,7 +149,8 @@ static int guard_check(struct guard *guard, const struct args *args)
 			"a duration needs a flag: -w %s limits the wait, and --max-time the job",
 			args->operands[1]);
 	if (args->noperands > 1)
-		return args_refuse(args, "it takes one NAME; put -- before the command: %s -- %s",
+		return args_refuse(args,
+			"it takes one NAME; to take several locks, join their names, as in %s+%s",
 			args->operands[0], args->operands[1]);
 	if (target_redirect("guard", args->operands[0], guard->where) ||
 		command_choose(guard, args) != CODE_OK)

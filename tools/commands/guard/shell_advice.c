@@ -43,6 +43,16 @@ static bool needs_shell(const char *word)
 	return name > 0 && word[name] == '=';
 }
 
+/* Returns true if the argument is a line for a shell, as opposed to a path with a blank in it. */
+static bool is_shell_line(const char *text)
+{
+	const size_t len = strcspn(text, " \t;&|<>");
+	const char *first = str("%.*s", (int)len, text);
+
+	return text[len] && access(text, F_OK) != 0 &&
+		(!strchr(first, '/') || strchr(first, '=') || access(first, F_OK) == 0);
+}
+
 /* For a whole line in one argument, as in `-- "make all"`. Under -c only the last command of a pipe decides the outcome. */
 static const char *string_advise(const char *line)
 {
@@ -50,12 +60,13 @@ static const char *string_advise(const char *line)
 
 	if (strlen(line) < PATH_MAX)
 		word_quote(word, line);
-	if (strchr(line, '|'))
-		return str("; -- runs no shell, so start one that reports each failure in a pipe: "
-			   "%s -- bash -o pipefail -c %s",
+	if (strchr(line, '|') && !strstr(line, "||"))
+		return str(
+			"; a pipe needs a shell, and one that reports the failure of each of its commands: "
+			"%s -- bash -o pipefail -c %s",
 			head_text(), word);
-	return str("; -- runs no shell, so give a shell command with -c instead: %s -c %s",
-		head_text(), word);
+	return str("; to have a shell run that line, use -c instead of --: %s -c %s", head_text(),
+		word);
 }
 
 /* The user's shell has kept the rest of a line such as `cd /srv && make` for itself, so we cannot show the whole line. */
@@ -70,7 +81,7 @@ static const char *builtin_advise(void)
 
 const char *shell_advice(char *const *command)
 {
-	if (!command[1] && strpbrk(command[0], " \t;&|<>") && access(command[0], F_OK) != 0)
+	if (!command[1] && is_shell_line(command[0]))
 		return string_advise(command[0]);
 	return needs_shell(command[0]) ? builtin_advise() : "";
 }

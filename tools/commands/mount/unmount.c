@@ -205,7 +205,7 @@ static void end_print(const char *point, int left, int watched)
 	word_quote(word, own_point_spell(known, point));
 	if (left)
 		say_result(
-			"%s is unmounted; whatever is listed above and has not expired comes back with: lokt mount %s",
+			"%s is unmounted; what is listed above is kept until it expires, and comes back with: lokt mount %s",
 			known, word);
 	else if (watched)
 		say_result(

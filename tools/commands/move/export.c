@@ -134,10 +134,12 @@ int export_main(int argc, char **argv)
 		return code;
 	if (args.noperands > 1 || (args.noperands == 1 && strcmp(args.operands[0], "-") != 0))
 		return args_refuse(&args,
-			"it takes no file name; redirect its output instead: lokt export >FILE");
+			"it takes no file name; redirect its output instead: %s export >FILE",
+			advice_lokt());
 	if (isatty(STDOUT_FILENO))
 		return args_refuse(&args,
-			"standard output is a terminal; redirect it to a file: lokt export >FILE");
+			"standard output is a terminal; redirect it to a file: %s export >FILE",
+			advice_lokt());
 	if ((code = site_open(&site, "export", where)) == CODE_OK)
 		code = archive_fill(&site, &archive) && archive_seal(&archive, &text)
 			? text_print(&text)

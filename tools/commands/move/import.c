@@ -241,7 +241,9 @@ int import_main(int argc, char **argv)
 	if (args.noperands != 1)
 		return args_refuse(&args, "give one FILE, or - for standard input");
 	if (strcmp(args.operands[0], "-") == 0 && isatty(STDIN_FILENO))
-		return args_refuse(&args, "standard input is a terminal; use lokt import FILE");
+		return args_refuse(&args,
+			"standard input is a terminal; give it a file: %s import FILE",
+			advice_lokt());
 	if ((code = site_open(&site, "import", where)) == CODE_OK)
 		code = path_read(&archive, args.operands[0]) && site_read(&site)
 			? import_run(&site, &archive)
