@@ -301,12 +301,12 @@ same "the idioms of each file" "$(
 		30 tools/docs/README.md
 		3 tools/docs/lokt-cluster.7.md
 		1 tools/docs/lokt-guard.7.md
-		22 tools/docs/lokt-jobs.7.md
+		23 tools/docs/lokt-jobs.7.md
 		6 tools/docs/lokt.1.md
 		20 tools/docs/lokt.5.md
 	END
 )" "$(printf '%s\n' "${origins[@]}" | sort | uniq -c | sed 's/^ *//')"
-same "those that take something, and those with files alone" "88 32" "${#takers[@]} $alone"
+same "those that take something, and those with files alone" "89 32" "${#takers[@]} $alone"
 
 # ---- refusals, and the end of the mount ----
 
