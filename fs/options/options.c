@@ -22,7 +22,7 @@ static const char usage[] =
 	"usage: loktfs [-f] [-d] [-o OPTIONS] [SOURCE] MOUNTPOINT\n"
 	"       loktfs --upgrade MOUNTPOINT\n"
 	"       loktfs --options [-o OPTIONS] MOUNTPOINT\n\n"
-	"Mounts a lock service and serves it in the background. SOURCE is ignored.\n\n"
+	"Mounts a lock service, and keeps running in the background. SOURCE is ignored.\n\n"
 	"  -f, --foreground  stay in the foreground\n"
 	"  -d, --debug       stay in the foreground and print every request\n"
 	"      --upgrade     replace a mount's loktfs with this one, while it is in use\n"

@@ -72,7 +72,7 @@ struct args {
 #define FLAG_MOUNT(value)                                                                          \
 	{                                                                                          \
 		FLAG("mount", FLAG_TEXT, value, "DIR",                                             \
-			"the mount (or LOKT_MOUNT; else the only one there is)")                   \
+			"the mount point (default: LOKT_MOUNT, or the only one)")                  \
 	}
 
 /* Parses `argv` and reorders it. argv[-1] must be the command's own name. Returns true to continue, or false after --help

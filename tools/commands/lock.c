@@ -136,7 +136,7 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 			 "print neither the lease nor who holds the lock"),
 			.letter = 'q'},
 		{FLAG("reenter", FLAG_ON, &request->reenter, NULL,
-			"renew the lease if your label has it already")},
+			"renew the lease if your owner label has it already")},
 		FLAG_SHARED(request, 0),
 		FLAG_SLOTS(request),
 		FLAG_TAKE(request),
@@ -144,7 +144,7 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 		FLAG_RETRY(request),
 		FLAG_LATEST(request),
 		FLAG_IGNORE(request),
-		FLAG_OVERDUE(request, "watch the job; only unlock --exit 0 is a success"),
+		FLAG_OVERDUE(request, "expect a success (unlock --exit 0) in each DUR"),
 		{FLAG("json", FLAG_ON, &wish->json, NULL, "print the lease as JSON")},
 		FLAG_MOUNT(&where),
 	};
@@ -152,11 +152,12 @@ static bool lock_parse(struct wish *wish, int argc, char **argv, int *code)
 		.synopsis = "NAME[+NAME…] [DUR] [--wait] [--timeout DUR] [flags]",
 		EXAMPLE("reserve the staging server for two hours.",
 			"lokt lock staging 2h --reason 'testing the release'"),
-		.about = "Takes the lock NAME as a lease, which outlives this command. Only your "
-			 "user\n"
-			 "under the same label can renew it (lokt renew) or release it (lokt "
-			 "unlock).\n"
-			 "It expires after DUR. Exits with 2 if it is not granted.\n",
+		.about =
+			"Takes the lock NAME as a lease: a lock that needs no running process, and\n"
+			"expires after DUR. Exits with 2 if it did not get the lock.\n\n"
+			"The lease has an owner label, a name that tells your jobs apart (see --owner).\n"
+			"To extend it (lokt renew) or release it (lokt unlock), you must be the same user\n"
+			"and have the same label.\n",
 		FLAGS(flags)};
 
 	*code = CODE_USAGE;

@@ -32,7 +32,7 @@ static const struct command {
 		.help = "run a command while holding a lock (also: run)"},
 	{.name = "cron",
 		.run = cron_main,
-		.help = "print a crontab with its jobs guarded and watched",
+		.help = "print a crontab whose jobs run under guard and are monitored",
 		.release = 5},
 	{.name = "jobs",
 		.run = jobs_main,
@@ -48,7 +48,7 @@ static const struct command {
 	{.heading = "See who holds and who waits",
 		.name = "status",
 		.run = status_main,
-		.help = "show holders, waiters and freezes (also: list, ls)"},
+		.help = "show holders, waiters and frozen locks (also: list, ls)"},
 	{.name = "top", .run = top_main, .help = "show holders, waiters and events live"},
 	{.name = "stats",
 		.run = stats_main,
@@ -60,17 +60,21 @@ static const struct command {
 	{.heading = "Reserve a lock, or keep others out",
 		.name = "lock",
 		.run = lock_main,
-		.help = "take a lease: a lock that outlives this command"},
+		.help = "take a lease: a lock that expires, and needs no running process"},
 	{.name = "renew",
 		.run = renew_main,
 		.help = "extend your lease, or the lock that this command runs under",
 		.release = 1},
-	{.name = "unlock", .run = unlock_main, .help = "release a lease; --force breaks any hold"},
-	{.name = "freeze", .run = freeze_main, .help = "deny new holds on a lock for a while"},
-	{.name = "unfreeze", .run = unfreeze_main, .help = "lift a freeze"},
+	{.name = "unlock",
+		.run = unlock_main,
+		.help = "release your lease; --force takes a lock away from its holders"},
+	{.name = "freeze",
+		.run = freeze_main,
+		.help = "make a lock refuse new holders for a while"},
+	{.name = "unfreeze", .run = unfreeze_main, .help = "end a freeze early"},
 	{.name = "declare",
 		.run = declare_main,
-		.help = "set a lock's permissions, pool size and overdue threshold",
+		.help = "set a lock's permissions, pool size and --overdue-after time",
 		.release = 4},
 	{.heading = "Write scripts",
 		.name = "exists",
@@ -96,11 +100,11 @@ static const struct command {
 	{.name = "doctor", .run = doctor_main, .help = "check a mount, and say how to fix it"},
 	{.name = "export",
 		.run = export_main,
-		.help = "write leases, freezes, declarations, files and tokens as JSON",
+		.help = "save the state of a mount as JSON, to back it up or move it",
 		.release = 1},
 	{.name = "import",
 		.run = import_main,
-		.help = "add such an export to this mount; tokens jump ahead",
+		.help = "add the state that export has saved to this mount",
 		.release = 1},
 	{.name = "demo",
 		.run = demo_main,
@@ -130,7 +134,7 @@ static void overview_print(FILE *stream)
 			fprintf(stream, "  %-9s %s\n", commands[i].name, commands[i].help);
 	}
 	fputs("\n"
-	      "lokt COMMAND --help explains a command, with an example.\n"
+	      "lokt COMMAND --help explains a command and its flags.\n"
 	      "man lokt-guide has recipes, task by task. man lokt-problems lists symptoms.\n"
 	      "Locks are also files: see README in the mount, or man 5 lokt.\n"
 	      "Exit: 0 done, 1 error, 2 held, frozen or timed out, 3 not found, 4 not yours,\n"

@@ -16,8 +16,8 @@ int name_main(int argc, char **argv)
 		EXAMPLE("run one build of each branch at a time.",
 			"lokt guard \"$(lokt name \"${BRANCH:?}\")\" -- ./build.sh"),
 		.about =
-			"Prints a valid name for TEXT, and needs no mount. A valid name stays as it is.\n"
-			"Any other text is sanitized and gets a short hash.\n",
+			"Prints a valid lock name for TEXT, and needs no mount. A valid name stays as it\n"
+			"is. Any other text is sanitized, and gets a short hash to keep it distinct.\n",
 		.operands = argv,
 		.noperands = 1};
 	char name[NAME_TEXT];

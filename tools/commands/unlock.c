@@ -45,10 +45,10 @@ static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
 	const char *where = NULL, *owner = NULL;
 	const struct flag flags[] = {
 		{FLAG("force", FLAG_ON, &wish->force, NULL,
-			"break the holds on NAME (all, or --owner's) and its cooldown")},
+			"release the lock by force: all its holders, or only --owner's")},
 		FLAG_OWNER(&owner),
 		{FLAG("token", FLAG_NUMBER, &wish->token, "N",
-			 "limit --force to the hold with this token"),
+			 "limit --force to the holder with this token (see lokt status)"),
 			.least = 1, .release = 6},
 		{FLAG("exit", FLAG_NUMBER, &wish->exit, "CODE",
 			 "log CODE as the exit code of the lease's job"),
@@ -59,12 +59,13 @@ static bool unlock_parse(struct wish *wish, int argc, char **argv, int *code)
 	struct args args = {.command = "unlock",
 		.synopsis = "NAME[+NAME…] [flags]\n       lokt unlock NAME|PATH --force [flags]",
 		EXAMPLE("release your lease.", "lokt unlock staging"),
-		.about = "Releases the lease that lokt lock took under the same label. --force "
-			 "breaks\n"
-			 "every hold on NAME: its holder gets an error, and the log records who "
-			 "broke\n"
-			 "it. Exits with 3 if there is nothing to release, with 4 if it is not "
-			 "yours.\n" TARGET_HELP,
+		.about =
+			"Releases a lease, the expiring lock that lokt lock takes. You must be the same\n"
+			"user and have the same owner label (see --owner) as when you took it. Exits with\n"
+			"3 if there is nothing to release, and with 4 if the lock is not yours.\n\n"
+			"--force breaks the lock: all holders lose it, and the log says who did that. By\n"
+			"default lokt guard then kills its job, but other jobs keep running without the\n"
+			"lock. --force also ends the cooldown, in which --every allows no new run.\n" TARGET_HELP,
 		FLAGS(flags)};
 
 	if (!args_parse(&args, argc, argv, code))

@@ -23,7 +23,7 @@ struct target {
 
 /* The sentence that explains the operand PATH in a command's --help. */
 #define TARGET_HELP                                                                                \
-	"PATH is a file in run/ or files/: run/x.lock, /mnt/lokt/run/x.lock, ./x.lock.\n"
+	"PATH is a file in the mount's run/ or files/, such as run/x.lock or ./x.lock.\n"
 
 /* Fills in `target` with the lock that the operand `text` refers to, and with its mount. `accept` validates `text` if it is
  * a name rather than a path. `where` is the value of --mount, or NULL. Returns CODE_OK, or prints an error and returns the

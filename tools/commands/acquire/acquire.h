@@ -44,12 +44,12 @@ struct request;
 #define FLAG_LATEST(request)                                                                       \
 	{                                                                                          \
 		FLAG("latest", FLAG_ON, &(request)->latest, NULL,                                  \
-			"replace your earlier waiter that also has --latest")                      \
+			"replace your earlier waiting job if it has --latest too")                 \
 	}
 #define FLAG_IGNORE(request)                                                                       \
 	{                                                                                          \
 		FLAG("ignore-freeze", FLAG_TEXT, &(request)->ignore, "LABEL",                      \
-			"bypass the freezes with this label"),                                     \
+			"bypass the freezes that were made with --label LABEL"),                   \
 			.release = 5, .single = true                                               \
 	}
 

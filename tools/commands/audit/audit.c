@@ -78,7 +78,7 @@ static bool audit_parse(struct audit *audit, int argc, char **argv, int *code)
 			.letter = 'f', .alias = "follow"},
 		FLAG_SINCE(&since),
 		{FLAG("name", FLAG_TEXT, &audit->name, "LOCK",
-			"the same as the operand: only this name or path")},
+			"show only this lock; the same as giving NAME or PATH")},
 		{FLAG("json", FLAG_ON, &audit->json, NULL, "print the raw log lines")},
 		FLAG_MOUNT(&where),
 	};
@@ -87,14 +87,12 @@ static bool audit_parse(struct audit *audit, int argc, char **argv, int *code)
 			    "       lokt audit verify [FILE] [--json]",
 		EXAMPLE("show what happened to one lock in the last hour.",
 			"lokt audit backup --since 1h"),
-		.about = "Prints the events in the log. --tail prints new ones as they happen, "
-			 "after\n"
-			 "the past events that --since selects.\n\n"
-			 "verify checks the hash chain of the log, or of FILE (- is standard "
-			 "input):\n"
-			 "that no line was changed, removed or moved. It names the first wrong "
-			 "line\n"
-			 "and exits with 1.\n",
+		.about =
+			"Prints the events in the log. --tail prints new ones as they happen, after\n"
+			"the past events that --since selects.\n\n"
+			"verify uses the log's hash chain to check that no entry was changed, removed or\n"
+			"moved. With FILE it checks that copy instead (- is standard input). If the check\n"
+			"fails, it names the first wrong line and exits with 1.\n",
 		FLAGS(flags)};
 
 	if (!args_parse(&args, argc, argv, code))

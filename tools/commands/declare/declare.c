@@ -102,9 +102,10 @@ static bool wish_parse(struct wish *wish, int argc, char **argv, int *code)
 		{FLAG("group", FLAG_TEXT, &wish->group, "GROUP",
 			"the only group that may take it, or none")},
 		{FLAG("everyone", FLAG_ON, &wish->everyone, NULL, "let all users take it")},
-		{FLAG("slots", FLAG_TEXT, &wish->size, "N", "the size of its pool, or none")},
+		{FLAG("slots", FLAG_TEXT, &wish->size, "N",
+			"make it a pool for up to N holders; or none")},
 		{FLAG("overdue-after", FLAG_LIMIT, &wish->overdue_ms, "DUR",
-			 "watch it, even if it never runs; none removes the watch"),
+			 "expect a success in each DUR, even with no run; or none"),
 			.least = 1, .limit = OVERDUE_MAX_MS, .watch_text = &overdue_text},
 		{FLAG("description", FLAG_TEXT, &wish->description, "TEXT",
 			"what the lock is for")},
@@ -116,9 +117,11 @@ static bool wish_parse(struct wish *wish, int argc, char **argv, int *code)
 		.synopsis = "[NAME|'PREFIX*'] [flags]",
 		EXAMPLE("let all users share a pool of four GPUs.",
 			"lokt declare gpu --slots 4 --everyone"),
-		.about = "Sets who may take the lock NAME, or all locks that start with PREFIX.\n"
-			 "An omitted flag keeps its value. Admins may always take the lock.\n"
-			 "Without a NAME it lists the declarations.\n",
+		.about =
+			"Sets who may take the lock NAME, how many may hold it at once, and how often its\n"
+			"job must succeed. These settings are the lock's declaration. With 'PREFIX*' you\n"
+			"declare all locks that start with PREFIX. A setting that you leave out keeps its\n"
+			"value. Admins may always take the lock. Without NAME it lists the declarations.\n",
 		FLAGS(flags)};
 
 	if (!args_parse(&args, argc, argv, code))

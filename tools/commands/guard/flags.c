@@ -206,9 +206,12 @@ static bool line_read(
 
 static const char about[] =
 	"Waits for the lock NAME, or for several, runs COMMAND, and releases the lock.\n"
-	"Exits with the code of COMMAND, or with 2 if the lock was not granted.\n";
+	"Exits with the code of COMMAND, or with 2 if it did not get the lock.\n";
 
 static const char notes[] =
+	"A frozen lock refuses new holders (lokt freeze). A lease is a lock that expires\n"
+	"and needs no process (lokt lock). An owner label is a name that tells your jobs\n"
+	"apart. A job loses its lock if, for example, somebody runs lokt unlock --force.\n\n"
 	"COMMAND inherits the lock's descriptor, so the lock lasts until its last child\n"
 	"exits too. With -F only that descriptor keeps the lock. It is usually 3, so\n"
 	"a script's `exec 3>&1` frees the lock while the script runs.\n\n"
@@ -230,7 +233,7 @@ static bool flags_read(struct guard *guard, int argc, char **argv, const char *w
 		{FLAG("timeout", FLAG_LIMIT, &request->timeout_ms, "DUR",
 			 "give up waiting after DUR, such as 30 (seconds) or 10m"),
 			.letter = 'w'},
-		FLAG_OVERDUE(request, "watch the job; overdue after DUR without a success"),
+		FLAG_OVERDUE(request, "lokt jobs reports a failure, or DUR without a success"),
 		{FLAG("max-time", FLAG_LIMIT, &guard->duty.max_time_ms, "DUR",
 			 "kill the job once it has run for DUR, and exit with 124"),
 			.least = 1, .release = 3},
@@ -246,7 +249,7 @@ static bool flags_read(struct guard *guard, int argc, char **argv, const char *w
 		FLAG_LATEST(request),
 		FLAG_RETRY(request),
 		{FLAG("conflict-exit-code", FLAG_NUMBER, &guard->refused, "CODE",
-			 "exit with CODE, not 2, if it is not granted"),
+			 "use CODE, not 2, if it does not get the lock"),
 			.limit = 255, .letter = 'E'},
 
 		{FLAG("exclusive", FLAG_ON, &guard->exclusive, NULL,
@@ -256,18 +259,18 @@ static bool flags_read(struct guard *guard, int argc, char **argv, const char *w
 		FLAG_SHARED(request, 's'),
 		FLAG_TAKE(request),
 		{FLAG("reenter", FLAG_ON, &guard->reenter, NULL,
-			"if an ancestor holds the lock, run under that hold")},
+			"run at once if an ancestor process holds the lock")},
 		{FLAG("under-lease", FLAG_ON, &guard->under_lease, NULL,
-			 "if your label has a lease on the lock, run under it"),
+			 "run under your owner label's lease, if it has one"),
 			.release = 4},
 
 		{FLAG("ttl", FLAG_LIMIT, &request->ttl_ms, "DUR",
-			 "hold for DUR, renewed automatically; none: no limit"),
+			 "expire DUR after guard last renewed the lock; or none"),
 			.least = 1, .heading = "Losing the lock"},
 		{FLAG("grace", FLAG_TIME, &guard->duty.grace_ms, "DUR",
 			"let the job continue through an outage shorter than DUR")},
 		{FLAG("on-lost", FLAG_TEXT, &guard->on_lost, "WHAT",
-			"when the hold is lost: kill (default), term or warn")},
+			"if the lock is lost: kill (default), term or warn")},
 		{FLAG("kill-after", FLAG_TIME, &guard->duty.kill_after_ms, "DUR",
 			"send SIGKILL DUR after --max-time or --on-lost term")},
 

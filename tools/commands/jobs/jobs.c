@@ -109,18 +109,18 @@ static bool jobs_options_parse(struct jobs_options *options, int argc, char **ar
 		{FLAG("all", FLAG_ON, &options->all, NULL,
 			"also show the jobs that have not run for a day")},
 		{FLAG("trouble", FLAG_ON, &options->trouble, NULL,
-			"show only trouble; exit with 2 for any, 3 if unknown")},
+			"show only jobs in trouble; exit with 2 if any, 3 if unknown")},
 		{FLAG("ack", FLAG_ON, &options->change.ack, NULL,
 			 "clear the alert for each NAME until it fails again"),
 			.release = 6},
 		{FLAG("forget", FLAG_ON, &options->forget, NULL,
-			"remove the watch on each NAME, and forget its runs")},
+			"stop watching each NAME, and forget its runs")},
 		{FLAG("user", FLAG_TEXT, &options->user, "USER",
 			 "limit --ack or --forget to this user's job"),
 			.release = 6},
 		{FLAG("json", FLAG_ON, &options->json, NULL, "print the rows as JSON")},
 		{FLAG("html", FLAG_ON, &options->html, NULL,
-			 "print a web page with the board and a timeline"),
+			 "print a web page with the table and a timeline"),
 			.release = 5},
 		FLAG_SINCE(&options->since),
 		FLAG_MOUNT(&options->where),
@@ -130,10 +130,12 @@ static bool jobs_options_parse(struct jobs_options *options, int argc, char **ar
 		EXAMPLE("show only the jobs that have failed or are overdue.",
 			"lokt jobs --trouble"),
 		.about =
-			"Shows what is watched, declared, in use or frozen, or ran in the last day.\n"
-			"guard --overdue-after DUR watches a job. It is in trouble if it has failed\n"
-			"since its last success, or has not succeeded for DUR. RUNS shows the newest run\n"
-			"last: a dot is a success, a cross a failure, and ? a run with no exit code.\n",
+			"Shows the jobs that ran in the last day, and the names that are watched, in use,\n"
+			"frozen (lokt freeze) or declared (lokt declare). A job is watched if Lokt\n"
+			"expects it to succeed regularly; guard --overdue-after DUR sets that up. It is\n"
+			"in trouble if it has failed since its last success, or has not succeeded for\n"
+			"DUR. In the column RUNS, the newest run is last: a dot is a success, a cross is\n"
+			"a failure, and ? is a run that reported no exit code.\n",
 		FLAGS(flags)};
 
 	return args_parse(&args, argc, argv, code) &&

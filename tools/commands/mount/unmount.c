@@ -319,15 +319,16 @@ int unmount_main(int argc, char **argv)
 		{FLAG("force", FLAG_ON, &force, NULL,
 			 "unmount even if processes hold or wait for locks"),
 			.letter = 'f'},
-		{FLAG("mount", FLAG_TEXT, &where, "DIR", "the same as the operand")},
+		{FLAG("mount", FLAG_TEXT, &where, "DIR",
+			"the same as giving DIR without the flag")},
 	};
 	struct args args = {.command = "unmount",
 		.synopsis = "[DIR] [--force]",
 		EXAMPLE("stop the service that your commands use.", "lokt unmount"),
 		.about =
-			"Stops a lock service, disables it at boot, and lists what is still held.\n"
-			"Leases, freezes and files are kept for the next mount. Exits with 2 if a\n"
-			"process holds a lock or waits.\n",
+			"Stops a lock service, disables it at boot, and lists what is still held. Leases\n"
+			"(lokt lock), freezes (lokt freeze) and files are kept for the next mount. If a\n"
+			"process holds a lock or waits for one, it stops nothing and exits with 2.\n",
 		FLAGS(flags)};
 	int code;
 

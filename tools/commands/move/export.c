@@ -121,9 +121,12 @@ int export_main(int argc, char **argv)
 	struct args args = {.command = "export",
 		.synopsis = ">FILE",
 		EXAMPLE("save the state of the mount.", "lokt export >locks.json"),
-		.about = "Writes the leases, cooldowns, freezes, watches, declarations, files/\n"
-			 "and next token of the mount as JSON, for lokt import on another mount\n"
-			 "or as a backup. It needs an admin.\n",
+		.about =
+			"Writes the state of the mount as JSON, as a backup or for lokt import on another\n"
+			"mount. You must be an admin of the mount.\n\n"
+			"The state includes leases (lokt lock), freezes (lokt freeze), declarations\n"
+			"(lokt declare), watches (--overdue-after), cooldowns (--every), the directory\n"
+			"files/ and the next fencing token.\n",
 		FLAGS(flags)};
 	struct archive archive = {0};
 	struct text text = {0};

@@ -227,10 +227,12 @@ int import_main(int argc, char **argv)
 	struct args args = {.command = "import",
 		.synopsis = "FILE|-",
 		EXAMPLE("load what lokt export has saved.", "lokt import locks.json"),
-		.about = "Adds the leases, cooldowns, freezes, watches, declarations and files\n"
-			 "from an export to this mount, and makes the mount's tokens jump\n"
-			 "ahead. A damaged FILE or a conflict changes nothing. An interrupted\n"
-			 "import can be repeated. It needs an admin.\n",
+		.about =
+			"Adds what lokt export has saved to this mount: leases, freezes, declarations,\n"
+			"watches, cooldowns and files (see lokt export --help). The mount's fencing\n"
+			"tokens jump ahead, so that none is issued twice. You must be an admin.\n\n"
+			"If FILE is damaged, or conflicts with the mount's state, nothing is changed.\n"
+			"If an import is interrupted, you can repeat it.\n",
 		FLAGS(flags)};
 	struct archive archive = {0};
 	struct site site;

@@ -74,8 +74,8 @@ static bool last_options_parse(struct last_options *options, int argc, char **ar
 			 "check whether any run succeeded in the last DUR"),
 			.least = 1, .limit = PERIOD_MAX_MS, .continued = true},
 		{FLAG("owner", FLAG_TEXT, &options->owner, "LABEL",
-			"count only this label's runs")},
-		{FLAG("user", FLAG_TEXT, &options->user, "USER", "count only this user's runs")},
+			"check only the runs that had --owner LABEL")},
+		{FLAG("user", FLAG_TEXT, &options->user, "USER", "check only this user's runs")},
 		{FLAG("json", FLAG_ON, &options->json, NULL, "print the answer as JSON")},
 		{FLAG("metrics", FLAG_ON, &options->metrics, NULL,
 			"print metrics for Prometheus, and exit with 0")},
@@ -85,8 +85,9 @@ static bool last_options_parse(struct last_options *options, int argc, char **ar
 		.synopsis = "NAME… [--within DUR] [--json | --metrics]",
 		EXAMPLE("test whether a backup has succeeded in the last 26 hours.",
 			"lokt last backup --within 26h"),
-		.about = "Shows the last finished run of each name. Exits with 0 if all\n"
-			 "succeeded, with 2 if one did not, or else with 3 if one is unknown.\n",
+		.about =
+			"Shows the last finished run of each job. Exits with 0 if all succeeded, and\n"
+			"with 2 if one did not. Otherwise it exits with 3, because a result is unknown.\n",
 		FLAGS(flags)};
 
 	return args_parse(&args, argc, argv, code) &&

@@ -32,9 +32,11 @@ static bool stats_parse(struct stats_query *query, bool *json, int argc, char **
 		.synopsis = "[NAME|PATH] [--since WHEN] [--json]",
 		EXAMPLE("show a week of one job's runs.", "lokt stats backup --since 7d"),
 		.about =
-			"Summarizes the log for each name, sorted by time spent waiting: grants,\n"
-			"refusals, failed jobs, the median (P50), P95 and longest wait and hold,\n"
-			"and the last run. With a NAME it also draws a timeline of recent runs.\n" TARGET_HELP,
+			"Summarizes the log, starting with the locks that cost the most waiting. For each\n"
+			"lock it shows how often it was granted or refused, how many jobs failed, and the\n"
+			"last run. For the time spent waiting for it and holding it, it shows the median\n"
+			"(P50), the 95th percentile (P95) and the maximum. With a NAME it also draws a\n"
+			"timeline of recent runs.\n" TARGET_HELP,
 		FLAGS(flags)};
 
 	if (!args_parse(&args, argc, argv, code))

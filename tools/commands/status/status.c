@@ -195,9 +195,10 @@ int status_main(int argc, char **argv)
 	struct args args = {.command = "status",
 		.synopsis = "[NAME|PATH|--hosts] [--json]",
 		EXAMPLE("show who holds one lock, and who waits for it.", "lokt status deploy"),
-		.about = "Shows every lock that is held, waited for, frozen or in a cooldown, or "
-			 "the\n"
-			 "details of one.\n" TARGET_HELP,
+		.about =
+			"Shows every lock that is held, waited for, frozen or in a cooldown. With NAME or\n"
+			"PATH it shows the details of one lock. A frozen lock refuses new holders. A\n"
+			"cooldown is the time in which a job with --every may not run again.\n" TARGET_HELP,
 		FLAGS(flags)};
 	struct target target = {0};
 	int code, err;

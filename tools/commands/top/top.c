@@ -151,11 +151,11 @@ int top_main(int argc, char **argv)
 	};
 	struct args args = {.command = "top",
 		.synopsis = "[PATH] [--json]",
-		EXAMPLE("watch all locks; q quits.", "lokt top"),
-		.about = "Shows holders, waiters, freezes, jobs in trouble and events live; ? "
-			 "lists the\n"
-			 "keys. Without a terminal it prints the table once. A PATH sets the "
-			 "filter.\n" TARGET_HELP,
+		EXAMPLE("see all locks live; q quits.", "lokt top"),
+		.about =
+			"Shows a live view of holders, waiters, frozen locks, failed or overdue jobs, and\n"
+			"events. Press ? for a list of the keys. Without a terminal it prints the table\n"
+			"once. If you give a PATH, the view is filtered by it.\n" TARGET_HELP,
 		FLAGS(flags)};
 	struct target target = {0};
 	int code, err;

@@ -239,11 +239,10 @@ int why_main(int argc, char **argv)
 		.synopsis = "[NAME|'PREFIX*'|PATH] [--json]",
 		EXAMPLE("find out what keeps the backup from running.", "lokt why backup"),
 		.about =
-			"Explains why NAME is not available: holders, waiters, freezes, the last\n"
-			"denials, and what you can do. Exits with 0 if it is free, with 2 if it "
-			"is\n"
-			"not. Without NAME it explains why your shell's last request was "
-			"denied.\n" TARGET_HELP
+			"Explains why a job failed, or why the lock NAME is not available: who holds it,\n"
+			"who waits, who has frozen it (lokt freeze), and who was refused lately. Then it\n"
+			"suggests what you can do. Exits with 0 if the lock is free, and with 2 if not.\n"
+			"Without NAME it explains why your shell's last request was refused.\n\n" TARGET_HELP
 			"For a file it also says which process made it, and whether it is stale.\n",
 		FLAGS(flags)};
 	struct target target;
