@@ -82,16 +82,23 @@ static void guess_say(const struct guess *guess, const char *word, char **rest)
 	say("%s: lokt %s%s", why, guess->line, line);
 }
 
-bool guess_answer(const char *word, char **rest)
+static const struct guess *guess_find(const char *word)
 {
 	char needle[WORD_MAX + 3];
 
 	snprintf(needle, sizeof(needle), " %.*s ", WORD_MAX, word);
-	for (size_t i = 0; i < sizeof(guesses) / sizeof(guesses[0]); i++) {
-		if (!strcasestr(guesses[i].words, needle))
-			continue;
-		guess_say(&guesses[i], word, rest);
-		return true;
-	}
-	return false;
+	for (size_t i = 0; i < sizeof(guesses) / sizeof(guesses[0]); i++)
+		if (strcasestr(guesses[i].words, needle))
+			return &guesses[i];
+	return NULL;
+}
+
+bool guess_is_known(const char *word)
+{
+	return guess_find(word) != NULL;
+}
+
+void guess_answer(const char *word, char **rest)
+{
+	guess_say(guess_find(word), word, rest);
 }

@@ -4,8 +4,10 @@
 
 #include <stdbool.h>
 
-/* If `word` is a command name that people commonly guess, prints the right command line and returns true. `rest` is the
- * NULL-terminated list of the arguments after `word`. */
-bool guess_answer(const char *word, char **rest);
+/* Returns true if `word` is a command name that people commonly guess. */
+bool guess_is_known(const char *word);
+
+/* Prints the right command line for such a `word`. `rest` is the NULL-terminated list of the arguments after it. */
+void guess_answer(const char *word, char **rest);
 
 #endif

@@ -12,6 +12,7 @@
 #include "base/commands.h"
 #include "base/output.h"
 #include "base/str.h"
+#include "base/system.h"
 #include "base/spelling.h"
 #include "commands/guard/witness.h"
 #include "commands/guess.h"
@@ -238,17 +239,22 @@ static const char *arguments_text(char *const *words)
 	return text_append_words(text, sizeof(text), words) ? str("%s", text) : " ARG…";
 }
 
-/* Returns what `lokt guard NAME` needs after it, if the user has typed `lokt NAME` and `rest`. If flags come before a command that
+/* Returns what `lokt guard NAME` needs after it, if the user has typed `lokt NAME` and `rest`. If flags come before a program that
  * lacks its `--`, guard itself knows where to put that. */
 static const char *job_text(char *const *rest)
 {
-	bool has_command = false;
+	const char *missing = " -- COMMAND";
+	char path[PATH_MAX];
 
 	if (*rest && **rest != '-')
 		return str(" --%s", arguments_text(rest));
-	for (char *const *at = rest; *at; at++)
-		has_command |= **at != '-';
-	return str("%s%s", arguments_text(rest), has_command ? "" : " -- COMMAND");
+	for (char *const *at = rest; *at && *missing; at++)
+		if (strcmp(*at, "--") == 0)
+			missing = at[1] ? "" : " COMMAND";
+		else if (strcmp(*at, "-c") == 0 || strncmp(*at, "./", 2) == 0 ||
+			(**at && program_find(path, *at)))
+			missing = "";
+	return str("%s%s", arguments_text(rest), missing);
 }
 
 /* Says what `word` is not, and what was perhaps meant. `flags` stood before it, and `rest` has the arguments after it. */
@@ -279,13 +285,13 @@ static int unknown_answer(char **argv, int at)
 {
 	char *const word = argv[at];
 
+	if (guess_is_known(word)) {
+		command_lead(argv, at);
+		guess_answer(word, argv + 2);
+		return CODE_USAGE;
+	}
 	argv[at] = NULL;
-	const char *flags = arguments_text(argv + 1);
-
-	memmove(argv + 2, argv + 1, (size_t)(at - 1) * sizeof(*argv));
-	argv[1] = word;
-	return guess_answer(word, argv + 2) ? CODE_USAGE
-					    : command_refuse(word, flags, argv + at + 1);
+	return command_refuse(word, arguments_text(argv + 1), argv + at + 1);
 }
 
 /* `lokt help`, `lokt help COMMAND`, and flags without a command. */

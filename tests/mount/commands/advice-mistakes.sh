@@ -33,14 +33,14 @@ advises "kill $unwanted"
 code 3 unlock rig --owner unwanted
 advises "kill $unwanted"
 code 3 unlock rig --owner wanted
-told ", and lets the next waiter start"
+told ", and may let a waiting job start"
 kill $unwanted
 wait $unwanted
 refute "the cancelled job has started" test -e started
 check "the holder keeps the lock" has rig holders wanted
 
 # Killing only the `lokt lock` of a script could let the script go on.
-lokt lock rig --owner script --wait -q &
+lokt lock rig --owner script --reason guard --wait -q &
 wait_until 10 has rig waiters script || fail "the lease does not wait"
 code 3 unlock rig --force --owner script
 told "end the script itself"
@@ -84,7 +84,9 @@ code 0 lock mine 1h --owner ci
 code 2 lock mine 2h --owner ci
 advises "lokt renew mine 2h --owner ci"
 code 64 --mount "$M" release mine --owner ci
-advises "lokt unlock --mount $M mine --owner ci"
+advises "lokt unlock mine --mount $M --owner ci"
+code 64 deploy -w 5
+advises "lokt guard deploy -w 5 -- COMMAND"
 code 64 mine guard -n -- true
 advises "lokt guard mine -n -- true"
 code 64 deploy -n -- ./deploy.sh now

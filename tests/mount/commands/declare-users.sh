@@ -43,7 +43,7 @@ refute "a repetition shuts nobody out" grep loses said
 # A prefix takes over from a name.
 code 0 declare prod-web --everyone
 code 0 declare prod-web --remove
-told "prod-web: its recent user $bob loses"
+told "prod-web: its recent user $bob may no longer take it"
 
 # ---- the owner, and a member of the group ----
 code_as "$ada:$ada:61101" 0 declare 'prod-*' --group 61101 --description ours

@@ -122,7 +122,7 @@ same "--overdue-after does not warn" "" "$(<"$T/said")"
 code_as "$carol" 1 guard weekly -- false
 same "one row has the runs of all users" "weekly failed .x N ago exit 1, N ago" "$(rows weekly)"
 code_as "$bob" 0 why weekly
-told "counts as a run of the watched job, so a success ends the trouble"
+told "is recorded as a run of the watched job, so a success ends the trouble"
 code 3 last weekly --user "$ada"
 code_as "$bob" 0 guard gpu --overdue-after 1h -- true
 code_as "$carol" 1 guard gpu --overdue-after 1ms --slots 8 -- true

@@ -36,8 +36,7 @@ fits 0 "echo 'LOKT_MOUNT=$M
 fits '[01]' 'lokt doctor'
 misses ' 1 (notes|warnings)'
 
-offers 0 'lokt guard backup --overdue-after 26h -- true && lokt jobs --forget backup >/dev/null; lokt lock b --overdue-after 1h' \
-	'lokt unlock b --exit 0'
+fits 0 'lokt guard backup --overdue-after 26h -- true'
 misses '^ +lokt jobs will'
 code 0 lock build 10m --reason 'a build; and its tests'
 offers 2 'lokt lock build' 'lokt renew build'

@@ -150,7 +150,7 @@ static int guard_check(struct guard *guard, const struct args *args)
 			args->operands[1]);
 	if (args->noperands > 1)
 		return args_refuse(args,
-			"it takes one NAME; to take several locks, join their names, as in %s+%s",
+			"it takes one NAME; put -- right after it, as in %s -- %s, or join the names of several locks with +",
 			args->operands[0], args->operands[1]);
 	if (target_redirect("guard", args->operands[0], guard->where) ||
 		command_choose(guard, args) != CODE_OK)

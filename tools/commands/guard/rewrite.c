@@ -208,8 +208,11 @@ static bool flags_read(struct rewrite *rewrite, struct reading *old)
 static void name_supply(struct rewrite *rewrite, struct reading *old)
 {
 	const bool has_dashes = old->at < old->argc && is(old->argv[old->at], "--");
+	const char *program =
+		old->at + has_dashes < old->argc ? old->argv[old->at + has_dashes] : NULL;
 
-	if (old->name >= 0 || (old->at + has_dashes == old->argc && !old->string))
+	if (old->name >= 0 || (!program && !old->string) ||
+		(program && is(strrchr(program, '.'), ".lock")))
 		return;
 	change_note(rewrite,
 		"guard: the name is missing; choose a NAME for the lock, and put it before the command");

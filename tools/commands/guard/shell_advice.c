@@ -50,7 +50,15 @@ static bool is_shell_line(const char *text)
 	const char *first = str("%.*s", (int)len, text);
 
 	return text[len] && access(text, F_OK) != 0 &&
-		(!strchr(first, '/') || strchr(first, '=') || access(first, F_OK) == 0);
+		(!strchr(first, '/') || strpbrk(first, "=~$") || access(first, F_OK) == 0);
+}
+
+static bool has_pipe(const char *line)
+{
+	for (const char *bar = line; (bar = strchr(bar, '|')); bar += 2)
+		if (bar[1] != '|')
+			return true;
+	return false;
 }
 
 /* For a whole line in one argument, as in `-- "make all"`. Under -c only the last command of a pipe decides the outcome. */
@@ -60,7 +68,7 @@ static const char *string_advise(const char *line)
 
 	if (strlen(line) < PATH_MAX)
 		word_quote(word, line);
-	if (strchr(line, '|') && !strstr(line, "||"))
+	if (has_pipe(line))
 		return str(
 			"; a pipe needs a shell, and one that reports the failure of each of its commands: "
 			"%s -- bash -o pipefail -c %s",

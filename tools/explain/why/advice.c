@@ -241,8 +241,8 @@ static const char *watch_clause(const cJSON *job)
 	if (!json_object(job, "watch"))
 		return "";
 	if (json_true(job, "trouble"))
-		return "; counts as a run of the watched job, so a success ends the trouble";
-	return "; counts as a run of the watched job";
+		return "; is recorded as a run of the watched job, so a success ends the trouble";
+	return "; is recorded as a run of the watched job";
 }
 
 /* Offers a way to take the lock. If the daemon does not say whether the caller may, the effect says so. */

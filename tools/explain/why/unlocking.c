@@ -2,6 +2,7 @@
 #include "unlocking.h"
 
 #include <inttypes.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/json.h"
@@ -40,7 +41,7 @@ static const char *break_effect(const cJSON *status, const struct party *holder)
 	else if (holder_is_visible(holder))
 		effect = "does not stop its job, which would keep running without the lock";
 	return str("%s%s", effect,
-		str_if(json_count(status, "waiters") > 0, ", and lets the next waiter start"));
+		str_if(json_count(status, "waiters") > 0, ", and may let a waiting job start"));
 }
 
 /* As in `lokt why`, a hold under another label is not the caller's own, since several agents may share one account. */
@@ -84,9 +85,15 @@ static const char *waiter_text(const struct mount *mount, const cJSON *item)
 static bool is_waiting_guard(const cJSON *waiter, const char *name)
 {
 	const int64_t pid = json_int(waiter, "pid", 0);
+	char line[PROCESS_COMMAND];
+
+	process_command(pid, line);
+	const char *word = line + strcspn(line, " ");
 
 	return !host_is_remote(waiter) && process_is_named(pid, "lokt") &&
-		guard_has_argument(pid, "guard") && guard_has_argument(pid, name);
+		guard_has_argument(pid, name) &&
+		(strncmp(word, " guard ", strlen(" guard ")) == 0 ||
+			strncmp(word, " run ", strlen(" run ")) == 0);
 }
 
 bool waiters_say(const struct mount *mount, const cJSON *status, const char *label)
@@ -96,6 +103,9 @@ bool waiters_say(const struct mount *mount, const cJSON *status, const char *lab
 	struct caller caller;
 	int count = 0;
 
+	json_each(holder, status, "holders")
+		if (label_match(label, json_text(holder, "owner")) >= MATCH_HASHED)
+			return false;
 	caller_find(&caller, mount, label);
 	json_each(waiter, status, "waiters") {
 		if (label_match(label, json_text(waiter, "owner")) < MATCH_HASHED)

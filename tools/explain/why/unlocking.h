@@ -12,7 +12,8 @@ struct mount;
  * The result lasts until str_release(). */
 const char *release_advice(const struct mount *mount, const cJSON *status, const char *label);
 
-/* Says that the jobs with this label only wait for the lock, and how to cancel them. Returns false if no waiter has the label. */
+/* Says that the jobs with this label only wait for the lock, and how to cancel them. Returns false if no waiter has the label,
+ * or if a holder has it too. */
 bool waiters_say(const struct mount *mount, const cJSON *status, const char *label);
 
 /* Says that the job of a broken hold may keep running. Call it if no guard was seen that kills the job. */
