@@ -2,7 +2,6 @@
 #include "reserve.h"
 
 #include <fcntl.h>
-#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -19,6 +18,10 @@
 #define MARGIN_LEAST (2 << 10)
 #define FREE_MOST (16 << 20)   /* that the log leaves to files and to other programs */
 #define TELL_NS 60000000000ULL /* between two warnings */
+
+/* One name of 255 bytes would do as well, but backups fail on it: ustar allows 100, and xz or rsync -b append a suffix. */
+#define LONG_NAMES 3
+#define LONG_NAME 88
 
 /* Two, so that the log can alternate between them if it has no history. */
 static const char *const names[] = {"reserve.1", "reserve.2"};
@@ -90,16 +93,19 @@ static int file_extend(const struct disk *disk, const char *name, uint64_t size)
 	return err;
 }
 
-/* Creates the empty file of rule 5 in reserve.h. Only XFS needs it, but it is made everywhere, because NFS or an
+/* Creates the empty files of rule 5 in reserve.h. Only XFS needs them, but they are made everywhere, because NFS or an
  * overlay may hide an XFS. A failure is ignored. */
-static void long_name_make(const struct disk *disk)
+static void long_names_make(const struct disk *disk)
 {
-	char name[NAME_MAX + 1];
+	char name[LONG_NAME + 1];
 
-	snprintf(name, sizeof(name), "reserve.%0*d", NAME_MAX - (int)strlen("reserve."), 0);
-	int fd = file_open(disk->dir, name, O_RDONLY | O_CREAT);
+	for (int i = 0; i < LONG_NAMES; i++) {
+		snprintf(name, sizeof(name), RESERVE_PREFIX "%0*d",
+			LONG_NAME - (int)strlen(RESERVE_PREFIX), i);
+		int fd = file_open(disk->dir, name, O_RDONLY | O_CREAT);
 
-	file_close(&fd);
+		file_close(&fd);
+	}
 }
 
 /* Makes both reserve files at least this long. A file that cannot be written is tried again when the margin is renewed. */
@@ -113,7 +119,7 @@ static int files_extend(struct disk *disk, uint64_t each)
 		no_space(err = file_extend(disk, names[1], each)) ||
 		no_space(err = file_extend(disk, RESERVE_ASIDE, disk->reserve.margin)))
 		return err;
-	long_name_make(disk);
+	long_names_make(disk);
 	disk->reserve.each = each;
 	return 0;
 }

@@ -8,7 +8,7 @@
  *      log. It keeps its length, and lines replace its padding: see segment.h.
  *   4. If no such file holds the state, the journal is down, and only the ends of holds use the margin.
  *   5. A reused file gets a longer name, so the directory needs room too. XFS keeps a small directory inside its inode, and
- *      cannot move it to a block once the disk is full. An empty file with a very long name makes XFS do that in advance.
+ *      cannot move it to a block once the disk is full. Empty files with long names make XFS do that in advance.
  *
  * A lack of inodes and a quota count as a full disk. A copy-on-write file system needs free blocks to overwrite a file, so
  * there the log depends on the blocks that it frees. An XFS with parent pointers needs free blocks for every rename.

@@ -83,6 +83,7 @@ for ((i = 0; i < 20 && $(metric disk_full); i++)); do
 done
 same "no longer full" 0 "$(metric disk_full)"
 check "the reserve" test -s "$S/reserve.1" -a -s "$S/reserve.2"
+check "a backup of the reserve in the oldest format" tar --format=ustar -cf "$T/backup.tar" -C "$S" .
 lokt_stop
 umount "$S"
 
