@@ -212,3 +212,13 @@ advice=$(grep -oP "for a pipe use: .* \K-- .*'THE WHOLE LINE'" said) || fail "no
 eval "code 1 guard x --mount '$M' ${advice/THE WHOLE LINE/cd . \&\& false | gzip >dump.gz}"
 code 126 guard x --mount "$M" -- . ./env
 told "-c 'THE WHOLE LINE'; "
+
+# A deploy that converts again after each rewrite keeps its locks.
+convert '@daily true deployed'
+deployed=$new
+check "the deployed job" env LOKT_MOUNT="$M" sh -c "${deployed#@daily }"
+convert '# Begin Whenever generated tasks for: shop' '@daily added' '@daily true deployed'
+same "a line of whenever whose job is watched" "$deployed" "$new"
+same "the jobs in that block" 2 "$(names)"
+told "convert again each time"
+stays Ansible '#Ansible: a' '@daily true deployed'
