@@ -44,6 +44,16 @@ bool program_find(char out[PATH_MAX], const char *name)
 	return false;
 }
 
+bool program_is_runnable(const char *word)
+{
+	char path[PATH_MAX];
+	struct stat st;
+
+	if (!strchr(word, '/'))
+		return *word && program_find(path, word);
+	return stat(word, &st) == 0 && S_ISREG(st.st_mode) && access(word, X_OK) == 0;
+}
+
 void program_run(const char *const argv[])
 {
 	char path[PATH_MAX];

@@ -17,6 +17,9 @@ void sleep_ms(int64_t ms);
  * false if the program is not found. */
 bool program_find(char out[PATH_MAX], const char *name);
 
+/* Returns true if `word` is the path of an executable file, or a name that program_find() finds. */
+bool program_is_runnable(const char *word);
+
 /* Builds a NULL-terminated `argv` from strings, for program_run() and program_call(). */
 #define ARGV(...) ((const char *[]){__VA_ARGS__, NULL})
 

@@ -244,15 +244,13 @@ static const char *arguments_text(char *const *words)
 static const char *job_text(char *const *rest)
 {
 	const char *missing = " -- COMMAND";
-	char path[PATH_MAX];
 
 	if (*rest && **rest != '-')
 		return str(" --%s", arguments_text(rest));
 	for (char *const *at = rest; *at && *missing; at++)
 		if (strcmp(*at, "--") == 0)
 			missing = at[1] ? "" : " COMMAND";
-		else if (strcmp(*at, "-c") == 0 || strncmp(*at, "./", 2) == 0 ||
-			(**at && program_find(path, *at)))
+		else if (strcmp(*at, "-c") == 0 || program_is_runnable(*at))
 			missing = "";
 	return str("%s%s", arguments_text(rest), missing);
 }

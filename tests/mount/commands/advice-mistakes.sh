@@ -87,6 +87,8 @@ code 64 --mount "$M" release mine --owner ci
 advises "lokt unlock mine --mount $M --owner ci"
 code 64 deploy -w 5
 advises "lokt guard deploy -w 5 -- COMMAND"
+code 64 deploy -n /bin/true
+advises "lokt guard deploy -n /bin/true"
 code 64 mine guard -n -- true
 advises "lokt guard mine -n -- true"
 code 64 deploy -n -- ./deploy.sh now

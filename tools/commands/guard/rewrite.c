@@ -5,7 +5,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/args.h"
@@ -143,23 +142,12 @@ static bool command_begins(const struct reading *old, const char *name)
 	return !old->string && !two_names && !is_duration(word);
 }
 
-/* Returns true if a shell would find the program `word`. */
-static bool is_runnable(const char *word)
-{
-	char path[PATH_MAX];
-	struct stat st;
-
-	if (!strchr(word, '/'))
-		return *word && program_find(path, word);
-	return stat(word, &st) == 0 && S_ISREG(st.st_mode) && access(word, X_OK) == 0;
-}
-
 /* Returns true if the present argument is a `--` before flock's file. That is a path or a NAME.lock, and no program. */
 static bool file_follows(const struct reading *old)
 {
 	const char *word = old->name < 0 && old->at + 2 < old->argc ? old->argv[old->at + 1] : "";
 
-	if (is_runnable(word))
+	if (program_is_runnable(word))
 		return false;
 	return *word != '-' && (strchr(word, '/') || is(strrchr(word, '.'), ".lock"));
 }
@@ -174,9 +162,9 @@ static bool operand_is_job(const struct reading *old)
 	for (int i = old->at; i < old->argc; i++)
 		if (is(old->argv[i], "--") || is(old->argv[i], "-c"))
 			return false;
-	if (old->string || !strchr(word, '/') || is_runnable(next))
+	if (old->string || !strchr(word, '/') || program_is_runnable(next))
 		return false;
-	return is_runnable(word) || is(strrchr(word, '.'), ".sh");
+	return program_is_runnable(word) || is(strrchr(word, '.'), ".sh");
 }
 
 /* Reads the flags and the name. Returns false if an operand is neither the name nor the command. */
