@@ -47,7 +47,8 @@ daemon_sources += custom_target('readme.c', output: 'readme.c', command: [find_p
   input: ['files/views/embed.py', 'files/views/readme.txt'])
 
 # Without libnghttp2, or with `meson setup --auto-features=disabled`, the daemon serves one host and has no code of the cluster.
-nghttp2 = dependency('libnghttp2', required: static ? true : get_option('auto_features'), static: static)
+one_host = get_option('auto_features').disabled() and not static
+nghttp2 = one_host ? dependency('', required: false) : dependency('libnghttp2', required: static, static: static)
 if nghttp2.found()
   subdir('net')
   daemon_sources += files(

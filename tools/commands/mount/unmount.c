@@ -200,13 +200,14 @@ static bool daemon_end(struct launch *launch, const cJSON *status, pid_t server)
  * mount point, since plain `lokt mount` could choose another one, which lacks them. */
 static void end_print(const char *point, int left, int watched)
 {
+	/* A pipe keeps the words that scripts know. */
+	const char *kept = output_width() > 0 ? "what is listed above is kept until it expires, and"
+					      : "what still lasts of this";
 	char known[PATH_MAX], word[WORD_QUOTED];
 
 	word_quote(word, own_point_spell(known, point));
 	if (left)
-		say_result(
-			"%s is unmounted; what is listed above is kept until it expires, and comes back with: lokt mount %s",
-			known, word);
+		say_result("%s is unmounted; %s comes back with: lokt mount %s", known, kept, word);
 	else if (watched)
 		say_result(
 			"%s is unmounted; its watches come back with: lokt mount %s", known, word);
