@@ -22,12 +22,12 @@ tm new-session -d sleep 300 || fail "no tmux"
 
 # shows COLUMNSxROWS COMMAND…: runs the command in a new terminal. Once it has ended, that says there
 # how, and whether the modes of the terminal are as they were, or at last came to be. The command is passed quoted,
-# since the timeout of uutils refuses arguments that are not UTF-8.
+# since the timeout of uutils refuses arguments that are not UTF-8. With noflsh, a Ctrl-C does not discard the latest output.
 shows() {
 	tm kill-session -t show 2>/dev/null
 	# shellcheck disable=SC2016 # for the shell in the terminal
 	tm new-session -d -s show -x "${1%x*}" -y "${1#*x}" env LC_ALL=C.UTF-8 TERM=screen-256color \
-		timeout --foreground 300 bash -c 'trap : INT QUIT; echo before; was=$(stty -g); eval "$1"; code=$?
+		timeout --foreground 300 bash -c 'trap : INT QUIT; stty noflsh; echo before; was=$(stty -g); eval "$1"; code=$?
 			trap "" INT; what="as it was"
 			for ((i = 0; i < 100; i++)); do
 				[ "$was" = "$(stty -g)" ] && echo "code $code, $what" && break
