@@ -250,7 +250,8 @@ static const char *job_text(char *const *rest)
 	for (char *const *at = rest; *at && *missing; at++)
 		if (strcmp(*at, "--") == 0)
 			missing = at[1] ? "" : " COMMAND";
-		else if (strcmp(*at, "-c") == 0 || program_is_runnable(*at))
+		else if (strcmp(*at, "-c") == 0 || strncmp(*at, "./", 2) == 0 ||
+			program_is_runnable(*at))
 			missing = "";
 	return str("%s%s", arguments_text(rest), missing);
 }

@@ -221,4 +221,9 @@ convert '# Begin Whenever generated tasks for: shop' '@daily added' '@daily true
 same "a line of whenever whose job is watched" "$deployed" "$new"
 same "the jobs in that block" 2 "$(names)"
 told "convert again each time"
+convert '# Begin Whenever generated tasks for: shop' '@daily cd /srv/releases/2 && true deployed'
+same "the jobs in that block, after its command has changed" 1 "$(names)"
 stays Ansible '#Ansible: a' '@daily true deployed'
+stays Chef '# Begin Whenever generated tasks for: shop' '@daily true deployed' '# Chef Name: b' '@daily added'
+printf '%s\n' "LOKT_MOUNT=$M" '# Chef Name: a' "$deployed" '# Chef Name: b' '@daily added' | lokt cron >new 2>said
+same "the jobs of Chef, if one was converted earlier" 2 "$(grep -c ' guard ' new)"
