@@ -162,7 +162,7 @@ scene_undeclared() {
 scene_pool() {
 	trains $first $second
 	declared
-	advised "take wait break" "take wait break" "take wait" "take wait" ""
+	advised "take break" "take break" "take" "take" ""
 }
 
 scene_own_hold() {
