@@ -208,9 +208,7 @@ static void clause_add(struct sheet *sheet, const char *word, const char *end)
 	if (!sheet_has_room(sheet, word, end))
 		sheet_break(sheet, 0);
 	for (const char *to; word < end; word = blanks_skip(to)) {
-		to = phrase_end(word, room);
-		if (to > end)
-			to = end;
+		to = phrase_end(word, room); /* it stops at punctuation, so within the clause */
 		if (!sheet_has_room(sheet, word, to))
 			sheet_break(sheet, 0);
 		sheet_add(sheet, word, to);
