@@ -115,7 +115,7 @@ code 64 guard ./backup true
 told "'./backup' is not a name"
 
 # ---- a shell's line after -- ----
-PATH=$LOKT_BUILD:/usr/bin:/bin # a folder that the user may not search would make the exit code 126
+usual=$PATH PATH=$LOKT_BUILD:/usr/bin:/bin # a folder that the user may not search would make the exit code 126
 code 127 guard x --owner ci -- 'echo hi'
 advises "lokt guard x --owner ci -c 'echo hi'"
 code 127 guard x -- 'false | cat'
@@ -125,6 +125,7 @@ for missing in no-such-program '/no such/program'; do
 	code 127 guard x -- "$missing"
 	same "a missing program" "lokt: $missing: command not found" "$(<"$T/said")"
 done
+PATH=$usual
 
 # ---- guesses ----
 code 64 mosaic --grid 4x4

@@ -47,7 +47,7 @@ static bool needs_shell(const char *word)
 static bool is_shell_line(const char *text)
 {
 	const size_t len = strcspn(text, " \t;&|<>");
-	const char *first = str("%.*s", (int)len, text);
+	const char *first = strndupa(text, len);
 
 	return text[len] && access(text, F_OK) != 0 &&
 		(!strchr(first, '/') || strpbrk(first, "=~$") || access(first, F_OK) == 0);
