@@ -215,7 +215,8 @@ static void clause_add(struct sheet *sheet, const char *word, const char *end)
 	}
 }
 
-/* Adds a clause as a sentence, on a new line: "held; to release it:" becomes "held." and "To release it:". */
+/* Starts a new line for a clause, and makes it a sentence: the ';' that ends the previous line becomes a full stop, and the
+ * clause gets a capital. If the clause begins with a program's name or an option, both stay as they are. */
 static void sentence_add(struct sheet *sheet, const char *word, const char *end)
 {
 	struct text *out = sheet->out;

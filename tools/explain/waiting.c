@@ -91,7 +91,7 @@ static bool is_granted(const cJSON *status, const struct request *request, pid_t
 	return list_has(status, "holders", waiter) && !list_has(status, "waiters", waiter);
 }
 
-/* Prints the notice, in which `text` follows "NAME is". One's own lease ends only if one gives it back. */
+/* Prints "NAME is `text`; waiting". If the user's own lease is in the way, it also says how to release or renew that. */
 static void notice_say(
 	const struct waiting *waiting, const cJSON *status, const char *text, const char *place)
 {
@@ -115,7 +115,8 @@ static void notice_say(
 			place, advice_lokt(), name, str_opt(" --owner ", request->owner));
 }
 
-/* Says what is in the way of one name, if a notice is due. Returns false if nothing is in the way. */
+/* Prints what keeps the waiter from getting the lock `name`, unless news_update() finds that the user needs no new notice.
+ * Returns true if something blocks that lock, whether or not it has printed anything. */
 static bool wait_say(const struct waiting *waiting, const char *name)
 {
 	cJSON *status = mount_status(waiting->mount, name);

@@ -19,7 +19,8 @@
 #define FREE_MOST (16 << 20)   /* that the log leaves to files and to other programs */
 #define TELL_NS 60000000000ULL /* between two warnings */
 
-/* One name of 255 bytes would do as well, but backups fail on it: ustar allows 100, and xz or rsync -b append a suffix. */
+/* The number of empty files that long_names_make() creates, and the length of each name. A single name of 255 bytes would break
+ * backups: tar's ustar format allows only 100 bytes, and xz and rsync -b need room to append a suffix. */
 #define LONG_NAMES 3
 #define LONG_NAME 88
 

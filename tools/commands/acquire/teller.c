@@ -25,7 +25,8 @@ static bool nap(unsigned seconds)
 	return nanosleep(&(struct timespec){.tv_sec = seconds}, NULL) == 0;
 }
 
-/* Calls `report` in a copy of the teller, because it needs a heap of its own, and may hang in the mount. */
+/* Calls `report` in a forked child, and waits for it. The teller cannot call it, because the teller shares the waiter's heap,
+ * and must not hang in a request to the mount. */
 static void copy_run(void (*report)(const struct waiting *), const struct waiting *waiting)
 {
 	const pid_t self = getpid(), copy = _Fork();

@@ -15,7 +15,8 @@ struct teller {
 	pid_t pid;              /* -1: there is no teller */
 };
 
-/* As a container's first process, the caller reaps orphans from here on. That setting does not outlast an exec. */
+/* If the caller is PID 1, as in a container, makes the kernel reap its children automatically. Orphaned processes become its
+ * children, and would otherwise stay zombies. An exec undoes this, so the job is not affected. */
 void orphans_reap(void);
 
 /* Calls orphans_reap(), and starts the teller if it is `wanted`. Its first notice comes after a second. */

@@ -8,7 +8,8 @@
 #include "base/str.h"
 #include "core/base/word.h"
 
-/* The arguments before `--`, and NULL after them. The advice has a placeholder instead if they are too many. */
+/* The lock name and flags that the user gave to guard, as a NULL-terminated list. If they do not fit, the list stays empty, and
+ * the advice says "lokt guard NAME" instead. */
 static char *own_words[64];
 
 void shell_advice_prepare(int argc, char **argv)

@@ -5,7 +5,8 @@
 /* Remembers guard's name and flags, which the advice repeats. Call it before args_parse(), which overwrites `argv`. */
 void shell_advice_prepare(int argc, char **argv);
 
-/* Returns the end of the message about a `command` that could not be run, or "" if a shell would not help. */
+/* Returns advice to append to the error message after `command` has failed to execute, such as "; use -c instead of --: ...".
+ * Returns "" unless the command looks as if it was meant for a shell. */
 const char *shell_advice(char *const *command);
 
 #endif
