@@ -75,14 +75,20 @@ static const struct progress *newer_of(const struct progress *first, const struc
 	return *second->state.path && (!first || second->wall_ms > first->wall_ms) ? second : first;
 }
 
-/* An attribute that can no longer be written is out of date, so the newest copy counts. */
-const struct progress *choice_progress(const struct progress_copies *copies)
+/* Returns the newest copy other than `homed`, or NULL. */
+static const struct progress *newest_but_homed(const struct progress_copies *copies)
 {
 	const struct progress *attribute = newer_of(&copies->below, &copies->parent);
 
 	if (attribute && copies->remote && !attribute->is_own)
 		attribute = NULL; /* another machine's */
-	return newer_of(newer_of(attribute, &copies->filed), &copies->homed);
+	return newer_of(attribute, &copies->filed);
+}
+
+/* An attribute that can no longer be written is out of date, so the newest copy counts. */
+const struct progress *choice_progress(const struct progress_copies *copies)
+{
+	return newer_of(newest_but_homed(copies), &copies->homed);
 }
 
 /* The note of progress is the safer one, since it has several places. But earlier releases do not always write it. */
@@ -195,9 +201,12 @@ const struct contender *choice_neighbour(const struct survey *survey)
 	return NULL;
 }
 
+/* The copy in a shared home names no machine, and each machine may have a disk of its own at the noted path. */
 bool choice_expects_log(const struct point_notes *notes, const struct progress **noted)
 {
-	const struct progress *progress = choice_progress(&notes->progress);
+	const struct progress_copies *copies = &notes->progress;
+	const struct progress *progress =
+		copies->homed_remote ? newest_but_homed(copies) : choice_progress(copies);
 
 	*noted = progress && progress->is_own ? progress : NULL;
 	if (*noted)

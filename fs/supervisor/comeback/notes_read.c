@@ -87,6 +87,7 @@ static void copies_read(const char *mountpoint, const char *state, const char *b
 {
 	char parent[PATH_MAX], name[2 * PLACE_NAME], above[PROGRESS_TEXT] = "";
 	char *base = directory_default(), home[PATH_MAX];
+	const char *in_home = place_in_home(mountpoint, home);
 
 	place_in_parent(mountpoint, parent, name);
 	if (asks_parent)
@@ -94,7 +95,8 @@ static void copies_read(const char *mountpoint, const char *state, const char *b
 	progress_parse(below, &copies->below);
 	progress_parse(above, &copies->parent);
 	filed_read(base, mountpoint, state, &copies->filed);
-	filed_read(place_in_home(mountpoint, home), mountpoint, state, &copies->homed);
+	filed_read(in_home, mountpoint, state, &copies->homed);
+	copies->homed_remote = in_home && directory_is_remote(in_home);
 	free(base);
 	own_mark(&copies->below, state);
 	own_mark(&copies->parent, state);

@@ -67,8 +67,9 @@ struct progress {
 struct progress_copies {
 	struct progress below, parent; /* the attributes of the mount point and of its parent */
 	struct progress filed,
-		homed; /* the files in the default directory and in place_in_home() */
-	bool remote;   /* the mount point is on a network file system */
+		homed;     /* the files in the default directory and in place_in_home() */
+	bool remote;       /* the mount point is on a network file system */
+	bool homed_remote; /* so is the file of `homed` */
 };
 
 /* What the mount point's notes say. "Likely" is the directory that would serve if there were no notes. */

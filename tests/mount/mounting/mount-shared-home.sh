@@ -130,3 +130,17 @@ for machine in a b; do
 	on $machine 0 unmount
 done
 for machine in a b a; do keeps $machine "on-$machine"; done
+
+# ---- NFS: XDG_STATE_HOME is the same path on each machine's own disk, and only a real loss is reported ----
+rm -r "$T/home/.local"
+nfs+=("XDG_STATE_HOME=$T/scratch/xdg")
+for machine in a b a b; do
+	on $machine 0 mount
+	refute "$machine reports a loss: $(<"$T/said")" grep -q 'tokens jump' "$T/said"
+	on $machine 0 unmount
+	rmdir "$own" # NFS 3 keeps no attributes
+done
+nsenter -t "${init[a]}" -m sh -c "rm '$T/scratch/xdg/lokt'/*/log.* '$T/scratch/xdg/lokt'/*/end" || fail "a has no log"
+on a 0 mount
+told "tokens jump"
+on a 0 unmount
