@@ -102,7 +102,9 @@ static void local_flush(struct host *host)
 
 static void local_look(struct host *host)
 {
-	if (journal_writable(&host->journal) && !journal_there(&host->journal))
+	struct journal *journal = &host->journal;
+
+	if (!journal->ending && journal_writable(journal) && !journal_there(journal))
 		log_retry(host);
 }
 

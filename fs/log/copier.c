@@ -96,6 +96,7 @@ static void job_start(struct journal *journal)
 
 	copier->job.to = copier->backlog->end;
 	copier->job.seams = copier->backlog->seams;
+	copier->job.ending = journal->ending;
 	copier->job.saves = copier->unsaved;
 	copier->job.member = copier->member;
 	copier->unsaved = false;
@@ -145,21 +146,17 @@ uint64_t journal_copy_stall_ms(const struct journal *journal)
 	return journal->copier->stalled ? (clock_mono() - journal->copier->lent_ns) / 1000000 : 0;
 }
 
-/* A full disk may have refused the last change of the file "cluster", or somebody may have emptied the directory. Without that
- * file, the next mount would take the log for that of a single host. */
-static void member_doubt(struct copier *copier, uint64_t now_ns)
-{
-	copier->unsaved |= copier->member.cluster != 0;
-	copier->check_ns = now_ns + CHECK_NS;
-}
-
 void journal_copy_run(struct journal *journal, uint64_t now_ns)
 {
 	struct copier *copier = journal->copier;
 
 	copier->waited_ns = 0;
-	if (now_ns >= copier->check_ns)
-		member_doubt(copier, now_ns);
+	/* A full disk may have refused the last change of the file "cluster", or somebody may have removed it. Without that
+	 * file, the next mount would take the log for that of a single host. */
+	if (now_ns >= copier->check_ns && !journal->ending) {
+		copier->unsaved |= copier->member.cluster != 0;
+		copier->check_ns = now_ns + CHECK_NS;
+	}
 	if (!disk_take(journal, 0) && !copier->stalled && now_ns > copier->lent_ns + STALL_NS) {
 		copier->stalled = true;
 		journal->sealed += copier->awaited; /* some readers give up now */
@@ -258,7 +255,9 @@ bool copier_open(struct journal *journal, struct backlog *backlog, uint64_t pati
 
 void copier_close(struct journal *journal)
 {
-	member_doubt(journal->copier, clock_mono());
+	copier_await(journal);
+	/* A full disk may have room by now. */
+	journal->copier->unsaved |= journal->copier->job.member_err != 0;
 	journal_copy_flush(journal, true);
 	worker_finish(&journal->copier->worker);
 	free(journal->copier->buffer);

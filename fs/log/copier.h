@@ -19,7 +19,8 @@ struct copy_job {
 	struct seams seams;
 	/* When the job last checked that the log's newest file is still in the state directory. */
 	uint64_t looked_ns;
-	int err; /* the errno of the last write to the log; 0 if it succeeded */
+	int err;     /* the errno of the last write to the log; 0 if it succeeded */
+	bool ending; /* as in struct journal */
 	/* True if the job also writes `member` to the state file "cluster", after the log lines. */
 	bool saves;
 	struct member member;

@@ -205,10 +205,16 @@ void copy_job_run(void *context)
 	struct disk *disk = job->disk;
 	char data[CHUNK];
 
-	if (clock_mono_coarse() - job->looked_ns > LOOK_NS && disk->count > 0) {
+	if ((job->ending || clock_mono_coarse() - job->looked_ns > LOOK_NS) && disk->count > 0) {
 		job->looked_ns = clock_mono_coarse();
 		disk_look(disk);
 	}
+	if (disk->state == DISK_GONE && job->ending) {
+		job->from = job->to;
+		return;
+	}
+	/* The log must not return to an emptied directory without the file "cluster". */
+	job->saves |= disk->state == DISK_GONE && job->member.cluster != 0;
 	while (job->from < job->to) {
 		const size_t len = chunk_read(job, data);
 		const bool gap = job->err || seams_next(&job->seams, job->from) == job->from;

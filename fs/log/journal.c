@@ -66,7 +66,7 @@ int journal_append(struct journal *journal, const struct record *records, size_t
 	journal->sealed += count;
 	seen_set(journal->seen, &journal->chain.head, disk_end(&journal->disk));
 	if (look)
-		note_end_write(journal->disk.dir, &journal->chain.head);
+		journal_note_end(journal);
 	return 0;
 }
 
@@ -333,5 +333,6 @@ bool journal_sync_behind(struct journal *journal)
 
 void journal_note_end(struct journal *journal)
 {
-	note_end_write(journal->disk.dir, &journal->chain.head);
+	if (!journal->ending || faccessat(journal->disk.dir, NOTE_END, F_OK, 0) == 0)
+		note_end_write(journal->disk.dir, &journal->chain.head);
 }

@@ -33,9 +33,12 @@ struct journal {
 	int write_err, rotate_err; /* why that failed last; 0: it did not */
 	uint64_t told_ns;          /* when the first of them was told */
 	bool told;                 /* and not yet that it is over */
-	bool outdated;   /* the last file has an older format, so the log needs a new one */
-	bool restored;   /* the mount has that option; set before host_start() */
-	uint64_t sealed; /* lines written since the start */
+	bool outdated; /* the last file has an older format, so the log needs a new one */
+	bool restored; /* the mount has that option; set before host_start() */
+	/* The mount is gone, or the daemon is about to end. A script may empty the state directory as soon as umount(8) has
+	 * returned, so a missing file is no longer brought back. */
+	bool ending;
+	uint64_t sealed;          /* lines written since the start */
 	uint64_t reused, dropped; /* as in struct reserve, when a line last reported them */
 	char host[65];            /* the name of this machine */
 	char boot[DETAIL_MAX + 1];
@@ -126,7 +129,7 @@ int journal_sync(struct journal *journal);
 /* Begins to do so in the background. Returns false if it cannot begin yet. */
 bool journal_sync_behind(struct journal *journal);
 
-/* Notes where the log ends, so that a start notices when lines are missing. */
+/* Notes where the log ends, so that a start notices when lines are missing. Creates no file once `ending` is set. */
 void journal_note_end(struct journal *journal);
 
 /* Notes that the log cannot be written because of `err`, and tells the operator: once a minute, and when the reason

@@ -322,6 +322,8 @@ static void loop_look(struct loop *loop, int timeout)
 		fds[i] = (struct pollfd){sources[i].fd(loop), sources[i].events, 0};
 	if (poll(fds, SOURCES, timeout) < 0)
 		return;
+	if (fds[0].revents & POLLERR) /* the kernel has ended the connection */
+		loop->daemon->host.journal.ending = true;
 	loop->spin = !loop->backend->fd && clock_mono() - before < SPIN_GAP_NS;
 	for (size_t i = 0; i < SOURCES; i++)
 		if (fds[i].revents && sources[i].ready)
@@ -401,6 +403,7 @@ static void loop_linger(struct loop *loop)
 /* Ends what is asked and told: nobody is granted anything from here on, but who had closed has released. */
 static void loop_stop(struct loop *loop)
 {
+	loop->daemon->host.journal.ending = true;
 	loop->backend->halt(&loop->daemon->host);
 	requests_handle(loop);
 	loop->backend->stop(&loop->daemon->host);

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: checked
 # A running host rewrites the file `cluster` of its state directory if that is missing or outdated. Without the file, the next
-# mount would take the directory for that of a single host.
+# mount would take the directory for that of a single host. But an exiting host leaves an emptied directory empty.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 
@@ -27,8 +27,20 @@ at a
 cp outdated "$S/cluster"
 check "a new server replaces an outdated file" wait_until 20 is_right
 
+# has_log: commits a line, and succeeds if the directory has a log.
+has_log() {
+	"$LOKT" guard job -- true && compgen -G "$S/log.*" >/dev/null
+}
+
 rm -r "${S:?}"/*
+wait_until 20 has_log || fail "the log does not return"
 lokt_stop
-check "a host that stops leaves the file" is_right
+check "the file returns with the log" is_right
 host_start a session_ttl=3s
 check "the next mount is in the cluster" test -e "$M/leases/deploy"
+
+kill -STOP "$D" # a busy machine may run the daemon that late
+fusermount3 -uz "$M" && rm -r "${S:?}"/*
+kill -CONT "$D"
+wait_until 10 lokt_ended || fail "the daemon does not end"
+check "the directory stays empty after umount: $(ls "$S")" test -z "$(ls "$S")"
