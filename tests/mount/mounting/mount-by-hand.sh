@@ -47,6 +47,19 @@ told "now serves you at $own" # an earlier mount in the home goes first
 afresh
 rmdir /mnt/lokt && install -d -o "$user" /mnt/lokt
 
+# ---- after lokt unmount, the advice leads back to the mount that has the freeze ----
+at_home 1 lokt guard db -- true
+refute "the advice names a folder that was never mounted" grep -qF /mnt/lokt said
+at_home 0 sh -ec "loktfs /mnt/lokt; lokt freeze db 1h; lokt unmount"
+for line in doctor 'guard db -- true'; do
+	at_home 1 sh -c "lokt $line"
+	told "comes back with: lokt mount /mnt/lokt;"
+done
+at_home 0 lokt mount /mnt/lokt
+at_home 2 lokt guard db -- true
+afresh
+rmdir /mnt/lokt && install -d -o "$user" /mnt/lokt
+
 # ---- neither an earlier lokt unmount nor the end of a trial leads to an empty log ----
 at_home 0 sh -ec 'loktfs /mnt/lokt; lokt unmount; sleep 0.1; loktfs /mnt/lokt; lokt freeze deploy 1h'
 at_home 0 sh -ec 'lokt mount ~/trial -o fsname=lokt-private-demo; lokt guard backup -- true; lokt unmount ~/trial'

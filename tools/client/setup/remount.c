@@ -96,11 +96,19 @@ void remount_advise(char out[REMOUNT_TEXT], const char *path, bool dead)
 {
 	char word[WORD_QUOTED];
 	struct setup setup;
+	const char *ended;
 
 	if (path ? setup_find(&setup, path) : setup_find_default(&setup)) {
 		snprintf(out, REMOUNT_TEXT, "%s %s%s with: ", dead ? "restart" : "start",
 			path ? "it" : "the one at ", path ? "" : setup.point);
 		setup_advise(out, &setup);
+	} else if (!path && (ended = setup_ended_point())) {
+		const char *lokt = remount_words("lokt", false);
+
+		snprintf(out, REMOUNT_TEXT,
+			"your earlier mount at %s has kept its leases and freezes, and comes back with: %s mount %s; "
+			"or start an empty one with: %s mount",
+			ended, lokt, ended, lokt);
 	} else {
 		snprintf(out, REMOUNT_TEXT, "%s with: %s mount%s%s",
 			dead ? "restart it" : "start one",

@@ -285,11 +285,11 @@ static bool began_after_note(const char *options)
 	return lock.st_mtim.tv_nsec > note.st_mtim.tv_nsec;
 }
 
-/* Returns true if this user owns `point`, and has run loktfs there since the last `lokt unmount`. Returns false if a noted
- * mount or an earlier one in the home takes precedence. */
-static bool was_mounted_by_hand(const char *home, const char *point)
+/* Returns true if this user owns `point` and has run loktfs there, and writes the options of that mount. Returns false if a
+ * noted mount or an earlier one in the home takes precedence. */
+static bool was_mounted_by_hand(const char *home, const char *point, char options[PATH_MAX])
 {
-	char path[PATH_MAX], options[PATH_MAX];
+	char path[PATH_MAX];
 	struct statx st;
 
 	if (statx(AT_FDCWD, point, AT_STATX_DONT_SYNC, STATX_UID, &st) != 0 ||
@@ -300,19 +300,27 @@ static bool was_mounted_by_hand(const char *home, const char *point)
 	snprintf(path, sizeof(path), "%s" SETUP_OWN_POINT, home);
 	if (mark == IN_USE || access(path, F_OK) == 0 || (mark && options_recall(path, options)))
 		return false;
-	return options_recall(point, options) && (!mark || began_after_note(options));
+	return options_recall(point, options);
 }
 
-/* Returns the folder for which was_mounted_by_hand() is true, or NULL. */
-static const char *point_by_hand(void)
+/* Returns the folder for which was_mounted_by_hand() is true, or NULL. Unless `even_ended` is true, the user must have
+ * mounted it since the last `lokt unmount`. */
+static const char *point_by_hand(bool even_ended)
 {
 	static const char *const points[] = {SETUP_POINT, "/lokt"};
 	const char *home = geteuid() != 0 ? setup_home() : NULL;
+	char options[PATH_MAX], noted[PATH_MAX];
 
 	for (size_t i = 0; home && i < sizeof(points) / sizeof(*points); i++)
-		if (was_mounted_by_hand(home, points[i]))
+		if (was_mounted_by_hand(home, points[i], options) &&
+			(even_ended || !note_read(noted, false) || began_after_note(options)))
 			return points[i];
 	return NULL;
+}
+
+const char *setup_ended_point(void)
+{
+	return point_by_hand(false) ? NULL : point_by_hand(true);
 }
 
 bool setup_default_point(char point[PATH_MAX])
@@ -324,7 +332,7 @@ bool setup_default_point(char point[PATH_MAX])
 		strcpy(point, setup.point);
 	else if (!home)
 		strcpy(point, SETUP_POINT);
-	else if ((by_hand = point_by_hand()))
+	else if ((by_hand = point_by_hand(false)))
 		strcpy(point, by_hand);
 	else if (note_read(point, false) != IN_USE)
 		snprintf(point, PATH_MAX, "%s" SETUP_OWN_POINT, home);
@@ -333,7 +341,7 @@ bool setup_default_point(char point[PATH_MAX])
 
 void setup_note_end(const char *point)
 {
-	const char *by_hand = point_by_hand();
+	const char *by_hand = point_by_hand(false);
 	char noted[PATH_MAX], own[PATH_MAX];
 
 	if (by_hand) {

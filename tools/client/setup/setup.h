@@ -69,6 +69,10 @@ bool setup_lock_stat(const char *options, struct stat *lock);
  * none. */
 bool setup_default_point(char point[PATH_MAX]);
 
+/* Returns /mnt/lokt or /lokt if this user has mounted it with loktfs and ended it with `lokt unmount`, so that a bare
+ * `lokt mount` would start a new, empty mount in the home. Otherwise it returns NULL. */
+const char *setup_ended_point(void);
+
 /* Returns true if systemd has booted this machine. */
 bool systemd_runs(void);
 
