@@ -169,6 +169,8 @@ static bool flag_set(const struct args *args, const struct flag *flag, const cha
 	}
 	if (strcmp(flag->name, "mount") == 0)
 		advice_set_mount(text);
+	if (strcmp(flag->name, "json") == 0)
+		output_set_json();
 	if (!fits)
 		value_refuse(args, flag, text);
 	return fits;

@@ -19,6 +19,7 @@
 #define WIDTH_DEFAULT 80
 
 static const char *advised_mount;
+static bool prints_json;
 static int lost_errno; /* why a flush of standard output has failed; 0 if none has */
 
 void text_clean(char *text)
@@ -86,8 +87,9 @@ void message_print(FILE *stream, size_t indent, const char *message)
 	text_finish(&lines);
 }
 
-__attribute__((format(printf, 3, 0))) static void message_format(
-	FILE *stream, const char *prefix, const char *format, va_list args)
+/* Returns the formatted text after `prefix`, cleaned. The caller frees it. Returns NULL, after a message, if memory runs out. */
+__attribute__((format(printf, 2, 0))) static char *message_format(
+	const char *prefix, const char *format, va_list args)
 {
 	char *text, *message = NULL;
 
@@ -96,13 +98,11 @@ __attribute__((format(printf, 3, 0))) static void message_format(
 			message = NULL;
 		free(text);
 	}
-	if (message) {
+	if (message)
 		text_clean(message);
-		message_print(stream, 0, message);
-	} else {
+	else
 		fputs("lokt: out of memory\n", stderr);
-	}
-	free(message);
+	return message;
 }
 
 void say(const char *format, ...)
@@ -111,8 +111,12 @@ void say(const char *format, ...)
 
 	output_flush();
 	va_start(args, format);
-	message_format(stderr, "lokt: ", format, args);
+	char *message = message_format("lokt: ", format, args);
+
 	va_end(args);
+	if (message)
+		message_print(stderr, 0, message);
+	free(message);
 }
 
 void say_result(const char *format, ...)
@@ -120,13 +124,22 @@ void say_result(const char *format, ...)
 	va_list args;
 
 	va_start(args, format);
-	message_format(stdout, "", format, args);
+	char *message = message_format("", format, args);
+
 	va_end(args);
+	if (message)
+		puts(message);
+	free(message);
+}
+
+void output_set_json(void)
+{
+	prints_json = true;
 }
 
 bool hints_are_wanted(void)
 {
-	return isatty(STDERR_FILENO);
+	return !prints_json && isatty(STDERR_FILENO);
 }
 
 void advice_set_mount(const char *mount)
@@ -196,7 +209,7 @@ size_t output_width(void)
 	const long wanted = columns ? strtol(columns, NULL, 10) : 0;
 	struct winsize size;
 
-	if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) < 0)
+	if (prints_json || ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) < 0)
 		return 0;
 	if (size.ws_col > 0)
 		return size.ws_col;

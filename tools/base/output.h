@@ -38,11 +38,16 @@ void message_print(FILE *stream, size_t indent, const char *message);
 /* Cleans a message, and prints it after "lokt: " to standard error, as message_print() does. */
 void say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
-/* Does the same on standard output, without the prefix. It is for a sentence that reports what a command has done. */
+/* Cleans a sentence that reports what a command has done, and prints it to standard output. It stays one line even on a narrow
+ * terminal, because a script under `ssh -tt` may pick values out of it. */
 void say_result(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
-/* Returns true if standard error is a terminal. A command that succeeds prints guesses and hints only then, since cron mails
- * all that a job prints. */
+/* Notes the flag --json. The command then prints on a terminal what it would print into a pipe, because `ssh -tt` and
+ * `docker exec -t` mix standard error into the JSON that a script reads. */
+void output_set_json(void);
+
+/* Returns true if standard error is a terminal, and --json was not given. A command that succeeds prints guesses and hints only
+ * then, since cron mails all that a job prints. */
 bool hints_are_wanted(void);
 
 /* Notes the value of --mount, which suggested commands must repeat. */
@@ -67,8 +72,8 @@ void output_warn(void);
 /* Whether `stream` is a terminal that wants colour (see no-color.org). */
 bool output_colour(FILE *stream);
 
-/* Returns the columns of the terminal that standard output is, or 0 if it is none. A terminal that does not know its size
- * has those of COLUMNS, or else 80. */
+/* Returns the columns of the terminal that standard output is, or 0 if it is none or --json was given. A terminal that
+ * does not know its size has those of COLUMNS, or else 80. */
 size_t output_width(void);
 
 /* Returns true if the user's locale is UTF-8, so that marks beyond ASCII can be shown. It ignores setlocale(3). */

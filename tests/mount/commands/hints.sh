@@ -28,7 +28,7 @@ export LOKT_MOUNT=$M
 cd "$T" || exit 1
 
 code 0 guard db1 --overdue-after 1d -- true
-hints "the nearest is db1" status db2 --json
+hints "the nearest is db1" status db2
 hints "the nearest is db1" last db2 --metrics
 silent freeze db2 1h
 

@@ -27,7 +27,8 @@ hold other $long
 
 notes 0 backup status bakcup
 same "the status" "bakcup is free" "$(<"$T/out")"
-notes 0 deploy status deplyo --json
+notes 0 deploy status deplyo
+notes 0 "" status deplyo --json
 notes 0 release status relase
 notes 0 Nightly_DB status nightly-db
 notes 0 $long status ${long/europe/eurpoe}

@@ -56,7 +56,7 @@ same "the lines of why" 1 "$(wc -l <"$T/why")"
 hold holder x
 offers 2 'lokt unmount' "lokt unmount --force $M"
 let_go "${holder:?}"
-offers 0 'lokt unmount' "lokt mount $M"
+code 0 unmount
 fits 0 "loktfs -o state=$S $M"
 lokt_started
 misses 'events='

@@ -141,7 +141,7 @@ static int log_read(struct pass *pass)
 
 	if (fd < 0)
 		return err ? err : errno;
-	pass->size = isatty(STDERR_FILENO) && fstat(fd, &st) == 0 ? (uint64_t)st.st_size : 0;
+	pass->size = hints_are_wanted() && fstat(fd, &st) == 0 ? (uint64_t)st.st_size : 0;
 	lines_init(&lines, fd);
 	while ((more = lines_next(&lines, &text, &len)) > 0 && line_take(pass, text, len))
 		continue;
