@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 lokt_start
-"$LOKT" lock deploy 1h >/dev/null || fail "no lease"
+"$LOKT" lock deploy 1h --mount "$M" >/dev/null || fail "no lease"
 kill -STOP "$D" # a busy machine may run the daemon that late
 fusermount3 -uz "$M" && rm -r "${S:?}"/*
 kill -CONT "$D"
