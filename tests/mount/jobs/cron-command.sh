@@ -223,6 +223,8 @@ same "the jobs in that block" 2 "$(names)"
 told "convert again each time"
 convert '# Begin Whenever generated tasks for: shop' '@daily cd /srv/releases/2 && true deployed'
 same "the jobs in that block, after its command has changed" 1 "$(names)"
+convert '# Begin Whenever generated tasks for: shop' '@daily added' '@daily true deployed --elsewhere'
+told "line 6 resembles the watched job $(grep -oP ' guard \K\S+' <<<"$deployed"), which may be another job of the same program"
 stays Ansible '#Ansible: a' '@daily true deployed'
 stays Chef '# Begin Whenever generated tasks for: shop' '@daily true deployed' '# Chef Name: b' '@daily added'
 printf '%s\n' "LOKT_MOUNT=$M" '# Chef Name: a' "$deployed" '# Chef Name: b' '@daily added' | lokt cron >new 2>said
