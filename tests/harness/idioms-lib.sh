@@ -41,7 +41,7 @@ lib_statements() {
 
 # lib_blocks PAGE: prints its blocks of code, except for transcripts, other languages and lines for containers.
 lib_blocks() {
-	awk '/^ *```/ { inside = !inside; other = /python|js|yaml/; if (!inside) print "```"; next }
+	awk '/^ *```/ { inside = !inside; other = /python|ruby|js|yaml/; if (!inside) print "```"; next }
 		/^\$ |^(podman|docker|kubectl) / { other = 1 } inside && !other' "$1"
 }
 

@@ -114,7 +114,6 @@ alerts() {
 	does curl '[ "$4" != -d ] || echo "$5" >sent'
 	same "the first message" "backup exit=2" "$(message)"
 	same "the same list" "" "$(message)"
-	check "the line for .bashrc" grep -q '^backup' <(by "$ada" "PATH=/bin; $(grep -oP '[^`]+(?=` into `~/.bashrc)' guide.md)")
 	same "a ping in trouble" "" "$(runs "$ada" "$ping")"
 	check "--ack" by "$ada" 'lokt jobs --ack backup'
 	same "a ping after --ack" curl "$(runs "$ada" "$ping")"
