@@ -50,6 +50,11 @@ static size_t name_size(int table)
 	return table ? NAME_LONG : NAME_SHORT;
 }
 
+uint64_t carry_size(void)
+{
+	return SIZE;
+}
+
 int carry_create(void)
 {
 	int fd = memfd_create("lokt", MFD_CLOEXEC);

@@ -260,6 +260,9 @@ struct carry {
 /* A new one, empty. A descriptor, or -1. */
 int carry_create(void);
 
+/* Returns the length of that file, in bytes. */
+uint64_t carry_size(void);
+
 /* Whether it has the layout that this program knows. */
 bool carry_fits(int fd);
 

@@ -8,29 +8,17 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "fs/carry/carry.h"
 #include "fs/system/message.h"
 
 #define RESERVED_MAX 16384 /* descriptors, at 8 bytes of the kernel's memory each */
 
 /* The carry of a 32-bit program is smaller: see carry.c. */
 #if UINTPTR_MAX > UINT32_MAX
-#define FILE_LEAST (2ULL << 30)
 #define ADDRESSES_LEAST (3ULL << 30)
 #else
-#define FILE_LEAST (1ULL << 30)
 #define ADDRESSES_LEAST (1ULL << 30)
 #endif
-
-/* What it takes to begin: spawn.c puts descriptors aside, and a carry is large, though most of it is never touched. */
-static const struct least {
-	int resource;
-	rlim_t least;
-	const char *what, *flag; /* of ulimit */
-} leasts[] = {
-	{RLIMIT_NOFILE, 128, "open files", "-n"},
-	{RLIMIT_FSIZE, FILE_LEAST, "bytes of a file", "-f"},
-	{RLIMIT_AS, ADDRESSES_LEAST, "bytes of address space", "-v"},
-};
 
 unsigned rlimits_files(void)
 {
@@ -45,6 +33,16 @@ unsigned rlimits_files(void)
 
 bool rlimits_suffice(void)
 {
+	/* spawn.c puts descriptors aside, and a carry is large, though most of it is never touched. */
+	const struct {
+		int resource;
+		rlim_t least;
+		const char *what, *flag; /* of ulimit */
+	} leasts[] = {
+		{RLIMIT_NOFILE, 128, "open files", "-n"},
+		{RLIMIT_FSIZE, carry_size(), "bytes of a file", "-f"},
+		{RLIMIT_AS, ADDRESSES_LEAST, "bytes of address space", "-v"},
+	};
 	struct rlimit limit;
 
 	rlimits_files();

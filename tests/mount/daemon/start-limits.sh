@@ -36,7 +36,7 @@ limits() {
 }
 
 limits -n 'ulimit -n' {4..20} 24 32 40 48 64 96 127 128 256
-limits -f 'ulimit -f' 0 1 8 64 2048 100000 1000000 1800000 4000000
+limits -f 'ulimit -f' 0 1 8 64 2048 100000 1000000 1800000 2200000 4000000
 if (ulimit -v 200000 && "$LOKTFS" --version) >/dev/null 2>&1; then # no sanitizer needs more
 	limits -v 'ulimit -v' 50000 100000 1000000 1900000 4000000
 fi
