@@ -42,7 +42,7 @@ void say(const char *format, ...) __attribute__((format(printf, 1, 2)));
  * terminal, because a script under `ssh -tt` may pick values out of it. */
 void say_result(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
-/* Notes the flag --json. The command then prints on a terminal what it would print into a pipe, because `ssh -tt` and
+/* Notes the flag --json. The command then gives no hints on a terminal, because `ssh -tt` and
  * `docker exec -t` mix standard error into the JSON that a script reads. */
 void output_set_json(void);
 
