@@ -40,6 +40,10 @@ becomes $' -0 3\t* * *  -n cd app && ./backup.sh \t' $' -0 3\t* * *  -n guard ba
 told "converted 1 line, and left 0"
 told "after a reboot"
 check "the end of its watch" grep -qE "lokt jobs --forget backup-\w{6} --mount $M$" undone
+check "a job that has never run has no watch" grep -q "if the job has run" undone
+echo "@reboot $LOKT mount $M" | lokt cron --undo >/dev/null 2>said
+same "the note about the entry of lokt mount --boot" \
+	"lokt: line 1 is unchanged: it starts the mount at boot; remove it by hand if you no longer need Lokt" "$(<said)"
 becomes '@hourly restic backup /home >>~/b.log 2>&1' "@hourly guard restic-backup 3h -c 'restic backup /home' >>~/b.log 2>&1"
 becomes '@weekly cd a && job 2>>log' "@weekly guard job 8d -c 'cd a && job 2>>log'"
 becomes '@monthly job 2>>/dev/null' "@monthly guard job 32d -c 'job 2>>/dev/null'"

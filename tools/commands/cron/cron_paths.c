@@ -78,7 +78,7 @@ const struct mount *cron_mount_find(const struct cron_variables *variables)
 	return &found->mount;
 }
 
-static bool mounts_at_boot(const struct cron_line *line)
+bool cron_line_mounts_at_boot(const struct cron_line *line)
 {
 	return line->kind == CRON_JOB && strcmp(line->schedule, "@reboot") == 0 &&
 		expression_matches(ANY_WORD("lokt'?\\s+mount|loktfs"), line->command);
@@ -87,7 +87,7 @@ static bool mounts_at_boot(const struct cron_line *line)
 void cron_mounts_warn(const struct crontab *crontab)
 {
 	for (size_t i = 0; i < crontab->count; i++)
-		if (mounts_at_boot(&crontab->lines[i]))
+		if (cron_line_mounts_at_boot(&crontab->lines[i]))
 			return;
 	for (const struct cron_mount *at = found; at; at = at->next) {
 		cJSON *summary = mount_summary_read(&at->mount);

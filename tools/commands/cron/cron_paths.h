@@ -2,6 +2,9 @@
 #ifndef TOOLS_CRON_PATHS_H
 #define TOOLS_CRON_PATHS_H
 
+#include <stdbool.h>
+
+struct cron_line;
 struct cron_variables;
 struct crontab;
 struct mount;
@@ -20,6 +23,9 @@ const char *cron_mount_named(const struct cron_variables *variables);
 /* Returns the mount of a job with these variables, which lasts until the program ends. Returns NULL, after a message, if the job
  * would find none or several. */
 const struct mount *cron_mount_find(const struct cron_variables *variables);
+
+/* Returns true if the line is an @reboot entry that starts a mount. */
+bool cron_line_mounts_at_boot(const struct cron_line *line);
 
 /* Warns of each mount that cron_mount_find() has returned, if it will not survive a reboot. */
 void cron_mounts_warn(const struct crontab *crontab);
