@@ -273,18 +273,22 @@ static int command_refuse(const char *word, const char *flags, char *const *rest
 	else if (next && command_find(next))
 		say("there is no command '%s'; the command comes first: lokt %s %s%s%s", word, next,
 			quoted, flags, arguments_text(rest + 1));
+	else if (*flags)
+		say("there is no command '%s' (see lokt --help); to run something under a lock: lokt guard NAME [flags] -- COMMAND [ARG…]",
+			word);
 	else
-		say("there is no command '%s' (see lokt --help); to run something under a lock of that name: lokt guard %s%s%s",
-			word, quoted, flags, job_text(rest));
+		say("there is no command '%s' (see lokt --help); to run something under a lock of that name: lokt guard %s%s",
+			word, quoted, job_text(rest));
 	return CODE_USAGE;
 }
 
-/* Answers a line whose word at `at` is no command. The flags before that word are kept in the advice. */
+/* Answers a line whose word at `at` is no command. After flags other than --mount, that word may belong to a job, as rm does
+ * in `lokt -n deploy rm x`, so its meaning is not guessed. */
 static int unknown_answer(char **argv, int at)
 {
 	char *const word = argv[at];
 
-	if (guess_is_known(word)) {
+	if ((at == 1 || (at <= 3 && strncmp(argv[1], "--mount", 7) == 0)) && guess_is_known(word)) {
 		command_lead(argv, at);
 		guess_answer(word, argv + 2);
 		return CODE_USAGE;

@@ -76,8 +76,6 @@ advises "lokt status pool"
 let_go "${first:?}" "${second:?}"
 
 # ---- flags are kept ----
-code 64 --mount "$M" deploy make all
-advises "lokt guard deploy --mount $M -- make all"
 code 3 renew gone 90m --owner ci
 advises "lokt lock gone 90m --owner ci"
 code 0 lock mine 1h --owner ci
@@ -130,6 +128,25 @@ PATH=$usual
 # ---- guesses ----
 code 64 mosaic --grid 4x4
 advises "lokt demo mosaic --grid 4x4"
+code 64 restart
+advises "lokt mount"
+told "loktfs --upgrade"
+code 64 deploy make all
+advises "lokt guard deploy -- make all"
+
+# ---- a line that may mean several things gets the usage ----
+for words in '-n deploy echo hi' '--try deploy -- echo hi' '-n deploy rm x' "--mount $M deploy make all"; do
+	# shellcheck disable=SC2086 # words
+	code 64 $words
+	advises "lokt guard NAME [flags] -- COMMAND [ARG…]"
+done
+for words in '--timeout 5 minutes -- true' '--timeout 5 minutes true' '--reason new release --try -- true'; do
+	# shellcheck disable=SC2086 # words
+	code 64 guard deploy $words
+	told "unexpected argument '$(cut -d ' ' -f 3 <<<"$words")' after the name deploy"
+	advises "lokt guard NAME[+NAME…] [flags] -- COMMAND [ARG…]"
+done
+
 code 0 guard billing -- true
 shows 200x20 "$LOKT" why biling --mount "$M"
 sees 'the nearest is billing$'

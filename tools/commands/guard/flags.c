@@ -148,10 +148,11 @@ static int guard_check(struct guard *guard, const struct args *args)
 		return args_refuse(args,
 			"a duration needs a flag: -w %s limits the wait, and --max-time the job",
 			args->operands[1]);
-	if (args->noperands > 1)
-		return args_refuse(args,
-			"it takes one NAME; put -- right after it, as in %s -- %s, or join the names of several locks with +",
-			args->operands[0], args->operands[1]);
+	if (args->noperands > 1) {
+		say("guard: unexpected argument '%s' after the name %s; the usage is: lokt guard %s",
+			args->operands[1], args->operands[0], args->synopsis);
+		return CODE_USAGE;
+	}
 	if (target_redirect("guard", args->operands[0], guard->where) ||
 		command_choose(guard, args) != CODE_OK)
 		return CODE_USAGE;

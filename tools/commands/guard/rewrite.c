@@ -131,15 +131,15 @@ static void flag_read(struct rewrite *rewrite, struct reading *old)
 	}
 }
 
-/* Returns true if the present operand begins the command. guard has other words for two names, for a duration without its
- * flag, and for a string that lacks its quotes. */
+/* Returns true if the present operand begins the command, which it can only if it is a path or a program. guard has other words
+ * for two names, and for a string that lacks its quotes. */
 static bool command_begins(const struct reading *old, const char *name)
 {
 	const char *word = old->argv[old->at];
 	const bool last = old->at + 1 < old->argc && is(old->argv[old->at + 1], "--");
 	const bool two_names = last && name_is_group(name) && name_is_group(word);
 
-	return !old->string && !two_names && !is_duration(word);
+	return !old->string && !two_names && (strchr(word, '/') || program_is_runnable(word));
 }
 
 /* Returns true if the present argument is a `--` before flock's file. That is a path or a NAME.lock, and no program. */
