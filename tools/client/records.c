@@ -28,6 +28,17 @@ cJSON *records_read(const struct mount *mount, const char *name)
 	return err ? NULL : json_read(path);
 }
 
+bool records_have(const struct mount *mount, const char *name)
+{
+	cJSON *records = records_read(mount, NULL);
+	bool found = false;
+
+	json_each(record, records, "jobs")
+		found = found || json_is(record, "name", name);
+	cJSON_Delete(records);
+	return found;
+}
+
 bool records_are_offered(const struct mount *mount)
 {
 	char path[PATH_MAX];

@@ -18,6 +18,10 @@ struct mount;
  * only if the name has no record. */
 cJSON *records_read(const struct mount *mount, const char *name);
 
+/* Returns true if the name has a record. It reads jobs.json, since a look-up of jobs/NAME counts as a request and would
+ * hide the user's refusal in `why`. */
+bool records_have(const struct mount *mount, const char *name);
+
 /* Returns false if the daemon is too old to keep job records. */
 bool records_are_offered(const struct mount *mount);
 

@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <unistd.h>
 
 #include "base/json.h"
 #include "base/output.h"
@@ -81,10 +80,6 @@ static void folder_add(struct known *known, const struct mount *mount, const cha
 /* Asks for this one name, which a long listing may not have reached. A freeze of the whole mount makes no name known. */
 static bool mount_knows(const struct mount *mount, const char *name)
 {
-	char path[PATH_MAX];
-
-	if (mount_path(mount, "jobs", name, path) == 0 && access(path, F_OK) == 0)
-		return true;
 	cJSON *status = mount_status_read(mount, name);
 	const bool knows = !status || json_object(status, "holder") ||
 		json_count(status, "waiters") > 0 || json_object(status, "cooldown") ||
@@ -92,7 +87,7 @@ static bool mount_knows(const struct mount *mount, const char *name)
 		json_is(json_object(status, "declared"), "name", name);
 
 	cJSON_Delete(status);
-	return knows;
+	return knows || records_have(mount, name);
 }
 
 /* Copies up to WORD_MAX letters of a name as word_closer() wants them: in lower case, and with a dash for an underscore. */

@@ -32,10 +32,8 @@ static bool is_known(const char *word, const char *where)
 
 	if (mount_look(&mount, where) != 0)
 		return false;
-	cJSON *records = records_read(&mount, word);
-	const bool remembered = json_count(records, "jobs") > 0;
+	const bool remembered = records_have(&mount, word);
 
-	cJSON_Delete(records);
 	if (!remembered)
 		history_since(&mount, &(struct bookmark){0}, word, name_see, &word);
 	return remembered || !word;

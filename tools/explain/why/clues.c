@@ -119,12 +119,23 @@ static void pid_find(struct clues *clues, const char *text, const cJSON *file)
 	}
 }
 
+/* Opens a file for reading, but no symbolic link. It asks first, since a refused open(2) would hide the user's refusal in
+ * `why`. Returns -1 with errno set on failure. */
+static int text_open(const char *path)
+{
+	struct stat st;
+
+	if (lstat(path, &st) == 0 && S_ISREG(st.st_mode) && access(path, R_OK) < 0)
+		return -1;
+	return open(path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+}
+
 /* Reads the beginning of a file, or the target of a symbolic link. */
 static void text_read(struct clues *clues, const char *path, const cJSON *status)
 {
 	char text[1024];
 	struct stat st;
-	int fd = open(path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+	int fd = text_open(path);
 	ssize_t len = fd < 0 ? -1 : read(fd, text, sizeof(text) - 1);
 
 	if (fd < 0 && errno == ELOOP)
