@@ -15,6 +15,7 @@
 #include "client/mount/name.h"
 #include "base/output.h"
 #include "explain/refusal.h"
+#include "explain/why/reasons.h"
 #include "client/mount/target.h"
 #include "client/vacancy.h"
 #include "core/base/text.h"
@@ -96,6 +97,8 @@ static int free_await(const struct target *target, int64_t timeout_ms)
 		}
 		poll(NULL, 0, (int)MIN(10 + waited_ms / 10, PAUSE_MAX_MS));
 	}
+	if (code == CODE_OK)
+		reasons_warn_lockfile(target, "wait");
 	return code;
 }
 

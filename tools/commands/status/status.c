@@ -20,6 +20,7 @@
 #include "base/output.h"
 #include "base/prose.h"
 #include "explain/refusal.h"
+#include "explain/why/reasons.h"
 #include "base/table.h"
 #include "client/mount/target.h"
 #include "client/vacancy.h"
@@ -226,6 +227,8 @@ int status_main(int argc, char **argv)
 	if (name && !err) {
 		near_say(&target.mount, name);
 		cron_namesakes_say(&target.mount, name);
+		if (hints_are_wanted())
+			reasons_warn_lockfile(&target, "status");
 	}
 	return err ? refusal_say(&target.mount, DEED_READ, name ? name : "status", err, 0)
 		   : output_end(CODE_OK);

@@ -15,6 +15,7 @@
 #include "base/duration.h"
 #include "explain/event.h"
 #include "client/log/history.h"
+#include "client/proc/ancestor.h"
 #include "client/proc/holder.h"
 #include "base/json.h"
 #include "client/proc/keeper.h"
@@ -29,6 +30,7 @@
 #include "client/mount/target.h"
 #include "base/user.h"
 #include "explain/ranges.h"
+#include "core/base/word.h"
 #include "victims.h"
 
 #define SHOWN 5 /* holders, and waiters, before "and N more" */
@@ -174,6 +176,35 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 	reasons->role =
 		rights_role(mount, &reasons->caller, json_object(reasons->status, "declared"));
 	return 0;
+}
+
+/* Returns true for a mkdir lock in use, or for a file that names a running process other than an ancestor. USE_LIVE alone
+ * is not enough, since an idle flock file can be open or have a running creator. */
+static bool is_live_lockfile(const struct reasons *reasons)
+{
+	const struct clues *clues = &reasons->lockfile.clues;
+
+	if (reasons->lockfile.use != USE_LIVE)
+		return false;
+	if (json_is(json_object(reasons->status, "file"), "type", "folder"))
+		return true;
+	return clues->life == LIFE_ALIVE && !clues->guessed && !ancestor_has_pid(clues->outer);
+}
+
+void reasons_warn_lockfile(const struct target *target, const char *command)
+{
+	struct reasons reasons;
+	char word[WORD_QUOTED];
+
+	if (!*target->path)
+		return;
+	if (reasons_ask(&reasons, target) == 0 && is_live_lockfile(&reasons))
+		say("%s is in use: %s; "
+		    "lokt %s knows only flock and fcntl locks, not PID files or mkdir locks; "
+		    "to check this one: %s why %s",
+			target->name, reasons.lockfile.because, command, advice_lokt(),
+			word_quote(word, target->name));
+	reasons_finish(&reasons);
 }
 
 void reasons_finish(struct reasons *reasons)

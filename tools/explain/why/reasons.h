@@ -32,6 +32,9 @@ struct reasons {
 int reasons_ask(struct reasons *reasons, const struct target *target);
 void reasons_finish(struct reasons *reasons);
 
+/* Warns if the target is a PID file or a mkdir lock in use, which `command` does not take for a lock. */
+void reasons_warn_lockfile(const struct target *target, const char *command);
+
 /* Prints them for a person. */
 void reasons_print(const struct reasons *reasons);
 
