@@ -28,6 +28,9 @@ done
 for command in why status jobs stats audit doctor export "top --once" "audit --since 1h 30min"; do
 	ask $command
 done
+"$lokt" guard db --try --overdue-after 1h -- true
+why=$(cat "$LOKT_MOUNT/why")
+[[ $why = locks/db*": db is frozen"* ]] || echo "after a refused guard: $why" >>"$changed"
 echo done >>"$changed"
 END
 

@@ -177,16 +177,24 @@ static void absence_say(
 	cJSON_Delete(records);
 }
 
-/* With `remind` the caller has just got a lease. */
+struct watch_check {
+	const struct grant *grant;
+	bool refused; /* the caller did not get the lock */
+	bool remind;  /* the caller has just got a lease */
+};
+
+/* Warns if one name has no watch. After a refusal it reads all records, because a look-up of jobs/NAME would hide that refusal
+ * in the file `why`. */
 static void name_confirm(
-	const struct mount *mount, const cJSON *summary, const char *name, int64_t uid, bool remind)
+	const struct watch_check *check, const cJSON *summary, const char *name, int64_t uid)
 {
-	cJSON *records = records_read(mount, name);
+	const struct mount *mount = check->grant->mount;
+	cJSON *records = records_read(mount, check->refused ? NULL : name);
 	const cJSON *record = records_find(records, name, uid);
 
 	if (!watch_ms(record))
 		absence_say(mount, summary, name, uid);
-	else if (remind && json_is(json_object(record, "last"), "result", "untold"))
+	else if (check->remind && json_is(json_object(record, "last"), "result", "untold"))
 		say("%s: the last run ended without an exit code, so it was not recorded as a success; "
 		    "release the lease with unlock --exit CODE",
 			name);
@@ -194,8 +202,10 @@ static void name_confirm(
 }
 
 /* The caller may hold the lock. So it asks for no name while a host is old: each would be missing, and wait for etcd. */
-static void watches_confirm(const struct mount *mount, const char *names, bool remind)
+static void watches_confirm(const struct watch_check *check)
 {
+	const struct mount *mount = check->grant->mount;
+	const char *names = check->grant->names;
 	char name[NAME_MAX_LEN + 1];
 	cJSON *summary = mount_summary_read(mount);
 	struct caller caller;
@@ -203,30 +213,24 @@ static void watches_confirm(const struct mount *mount, const char *names, bool r
 	caller_find(&caller, mount, NULL);
 	if (records_are_kept(summary))
 		while (names_next(&names, name))
-			name_confirm(mount, summary, name, caller.uid, remind);
+			name_confirm(check, summary, name, caller.uid);
 	else
 		absence_say(mount, summary, names, caller.uid);
 	cJSON_Delete(summary);
 }
 
-struct watch_check {
-	const struct grant *grant;
-	bool remind;
-};
-
 /* Checks that the granted locks are watched, and warns if not. Runs in a child process with a time limit, in case the mount
  * hangs. */
 static char *watch_check_run(const void *data)
 {
-	const struct watch_check *check = data;
-
-	watches_confirm(check->grant->mount, check->grant->names, check->remind);
+	watches_confirm(data);
 	return strdup("");
 }
 
 void overdue_confirm(const struct grant *grant, const struct request *request, bool lease, int err)
 {
-	const struct watch_check check = {grant, lease && err == 0};
+	const struct watch_check check = {
+		.grant = grant, .refused = err != 0, .remind = lease && err == 0};
 
 	/* After any other error the mount may not answer, and the command fails with a message anyway. */
 	if (!request->overdue_ms || (err && !refusal_is_held(err)))
@@ -237,5 +241,5 @@ void overdue_confirm(const struct grant *grant, const struct request *request, b
 	else if (err == 0 && grant->ttl_ms) /* on a busy host the check could outlast that TTL */
 		free(timed_call_in_ttl(grant->ttl_ms, STDERR_FILENO, watch_check_run, &check));
 	else
-		watches_confirm(grant->mount, grant->names, check.remind);
+		watches_confirm(&check);
 }
