@@ -109,6 +109,42 @@ static void conflict_explain(const struct option *option, struct piece before, s
 	}
 }
 
+#define JOINERS "@&+; " /* what people put between options in place of a comma */
+
+/* Returns true if `text` has one of JOINERS at `at`, and then the word of an option. */
+static bool is_joint(struct piece text, size_t at)
+{
+	struct piece word = {text.at + at + 1, 0};
+
+	if (!memchr(JOINERS, text.at[at], strlen(JOINERS)))
+		return false;
+	while (at + 1 + word.len < text.len && is_name_byte(word.at[word.len]))
+		word.len++;
+	for (size_t i = 0; i < OPTIONS; i++)
+		if (piece_is(word, spec_options[i].word))
+			return true;
+	return false;
+}
+
+/* Writes how options are joined. Returns false unless `text` is several that are joined in another way. */
+static bool joints_explain(struct piece text, struct text *why)
+{
+	size_t start = 0;
+
+	for (size_t at = 1; at < text.len; at++) {
+		if (!is_joint(text, at))
+			continue;
+		if (start == 0)
+			text_put(why, "options are joined with commas; write ");
+		text_plain(why, text.at + start, at - start);
+		text_put(why, ",");
+		start = at + 1;
+	}
+	if (start > 0)
+		text_plain(why, text.at + start, text.len - start);
+	return start > 0;
+}
+
 /* Writes what is wrong with one option; `before` are those in front of it, which set the bits `set`. Returns false if
  * nothing is. */
 static bool option_explain(
@@ -121,7 +157,12 @@ static bool option_explain(
 	for (size_t i = 0; i < OPTIONS && !option; i++)
 		if (piece_is(word, spec_options[i].word))
 			option = &spec_options[i];
-	if (!option)
+	if (joints_explain(text, why))
+		return true;
+	if (text.len == 0)
+		text_put(why,
+			"an option is missing after an @ or a comma; add one, or leave that out");
+	else if (!option)
 		unknown_explain(word, folder, why);
 	else if (!(option->folders & folder) && folder == IN_DECLARED)
 		text_printf(why, "%s cannot be declared; the terms are slots and overdue",
@@ -152,8 +193,12 @@ static bool names_explain(struct piece names, struct text *why)
 
 	while (rest.at) {
 		name = piece_cut(rest, '+', &rest);
-		if (name_explain(name.at, name.len, why))
+		if (name_explain(name.at, name.len, why)) {
+			if (memchr(name.at, ',', name.len) || memchr(name.at, '?', name.len))
+				text_put(why,
+					"; options follow an @, and + joins names, as in a+b@try");
 			return true;
+		}
 		for (later = rest; later.at;) {
 			other = piece_cut(later, '+', &later);
 			if (piece_compare(&name, &other) != 0)
@@ -231,7 +276,9 @@ bool freeze_key_explain(const char *text, struct text *why)
 
 	if (freeze_key_parse(text, &key) == OK)
 		return false;
-	if (everything || !pattern_explain(text, strcspn(text, "@"), why))
+	if (memchr(text, '+', strcspn(text, "@")))
+		text_put(why, "freezes cannot be joined with +; give each name its own file");
+	else if (everything || !pattern_explain(text, strcspn(text, "@"), why))
 		text_put(why,
 			"only " FREEZE_LABEL " may follow, with 1 to 64 of A-Z a-z 0-9 . _ - :");
 	return true;

@@ -197,6 +197,18 @@ static void host_note(const struct daemon *daemon, struct obstacle *found)
 		daemon->host.backend->host_name(&daemon->host, found->host, &local));
 }
 
+/* Returns true, and names that lock in the obstacle, if the sender's own hold was in the way. */
+static bool own_note(struct daemon *daemon, const struct asked *asked, struct refusal *refusal)
+{
+	const int error = refusal->error;
+	struct spec spec;
+
+	return asked->own && (error == EAGAIN || error == EEXIST || error == ETIMEDOUT) &&
+		refusal->obstacle.kind == OBSTACLE_HOLD &&
+		daemon_spec(daemon, refusal->dir, refusal->name, &spec) == OK &&
+		asked->own(daemon, &refusal->by, &spec, refusal->obstacle.name);
+}
+
 static void refusal_note(
 	struct daemon *daemon, fuse_req_t req, int error, const struct asked *asked)
 {
@@ -223,6 +235,7 @@ static void refusal_note(
 	text_keep(refusal->said, SAID_MAX, asked->said, asked->said ? asked->size : 0);
 	refusal->range = asked->range;
 	obstacle_note(daemon, req, refusal);
+	refusal->own = own_note(daemon, asked, refusal);
 	if (asked->blocker && refusal->obstacle.kind == OBSTACLE_HOLD)
 		blocker_note(asked->blocker, &refusal->obstacle);
 	if (daemon->host.backend->host_name &&

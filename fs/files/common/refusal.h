@@ -25,6 +25,9 @@ enum deed {
 #define DIR_FILES 0 /* the value of asked::dir for a file in run/ or files/ */
 #define DIR_DECLARED (INODE_FIRST - 1)
 
+struct asker;
+struct daemon;
+
 /* What a refused request had asked for, and what was in its way. It is the argument of refuse(). */
 struct asked {
 	enum deed deed;
@@ -47,6 +50,8 @@ struct asked {
 	/* The byte range of `blocker` that conflicts with the request. If the request exceeded a limit, the range that
 	 * it asked for. */
 	struct range range;
+	/* deadlock_own() for an open that asks for a lock or a lease; otherwise NULL. */
+	bool (*own)(struct daemon *, const struct asker *, const struct spec *, char *name);
 };
 
 /* The sender of a request. */
@@ -74,6 +79,7 @@ struct refusal {
 	 * the pid of that lock's holder, or 0 if not known. */
 	bool lost;
 	int32_t lost_by;
+	bool own; /* the sender itself holds obstacle::name */
 	enum deed deed;
 	uint32_t dir;
 	size_t name_len; /* the length of `name` before it was truncated */
@@ -83,10 +89,9 @@ struct refusal {
 	char name[SPEC_MAX + 1], said[SAID_MAX];
 };
 
-struct daemon;
-
 /* Replies to a request with the errno `error`, and remembers the refusal for the file "why". An `error` of 0 replies with
- * success and remembers nothing. Remembering costs no system call if the process is already known. */
+ * success and remembers nothing. Remembering costs no system call if the process is already known, except in
+ * asked::own. */
 void refuse(fuse_req_t req, int error, const struct asked *asked);
 
 /* Calls refuse() for a request about the file with this inode number. The number is a fixed one, such as that of

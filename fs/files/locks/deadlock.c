@@ -6,6 +6,7 @@
 #include "core/rules/deadlock.h"
 #include "core/rules/file_lock.h"
 #include "fs/files/common/daemon.h"
+#include "fs/files/common/refusal.h"
 #include "fs/system/clock.h"
 #include "fs/system/proc/proc.h"
 #include "fs/system/proc/process.h"
@@ -211,6 +212,65 @@ static void suspect_look(struct daemon *daemon, uint64_t id)
 
 	host_step(&daemon->host, &event);
 	host_flush(&daemon->host);
+}
+
+/* Returns true if a process with a descriptor of this file, whose spec is `held`, blocks its own request for a name of it. */
+static bool blocks_itself(const struct daemon *daemon, const struct inode *inode,
+	struct process_id process, const struct spec *held, const struct spec *wanted)
+{
+	uint64_t opened = 0;
+
+	/* A shared request for this name alone was refused for a waiter, who waits for this hold. */
+	if (held->mode == MODE_SHARED && wanted->mode == MODE_SHARED)
+		return !strchr(wanted->names, '+');
+	list_each(item, following, &inode->holds) {
+		opened += process_same(
+			engine_process(daemon->host.engine, hold_at(item)->id), process);
+	}
+	return (opened ? opened : 1) * take_count(held->take) + take_count(wanted->take) >
+		held->slots;
+}
+
+/* Finds a name that is in both lists. Leaves `common` unchanged if there is none. */
+static bool names_meet(const char *first, const char *second, char *common)
+{
+	char name[NAME_MAX_LEN + 1], other[NAME_MAX_LEN + 1];
+
+	while (names_next(&first, name))
+		for (const char *rest = second; names_next(&rest, other);)
+			if (strcmp(name, other) == 0) {
+				strcpy(common, name);
+				return true;
+			}
+	return false;
+}
+
+bool deadlock_own(
+	struct daemon *daemon, const struct asker *asker, const struct spec *wanted, char *name)
+{
+	struct process_id process = asker->kin[0];
+	uint64_t inodes[FILES_MAX];
+	struct spec held;
+	int count = 0;
+
+	process.host = host_number(&daemon->host);
+	for (size_t i = 0; i < KIN && asker->kin[i].pid > 0; i++)
+		if (process_has_opened(asker->kin[i])) {
+			count = proc_descriptors(
+				process, daemon->orphans.device, inodes, FILES_MAX);
+			break;
+		}
+	for (int i = 0; i < count; i++) {
+		struct inode *inode = inode_find(&daemon->inodes, inodes[i]);
+
+		if (inode && inode->dir == INODE_LOCKS && inode->holds.next != &inode->holds &&
+			!has_lost(daemon->host.engine, inode) &&
+			daemon_spec(daemon, INODE_LOCKS, inode->text, &held) == OK &&
+			blocks_itself(daemon, inode, process, &held, wanted) &&
+			names_meet(held.names, wanted->names, name))
+			return true;
+	}
+	return false;
 }
 
 bool deadlocks_look(struct daemon *daemon)

@@ -6,6 +6,7 @@
 
 #include "core/base/guard_flags.h"
 #include "core/base/idle.h"
+#include "deadlock.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/errors.h"
 #include "fs/files/lost/gate.h"
@@ -67,7 +68,8 @@ static void hold_refuse(struct daemon *daemon, struct hold *hold, fuse_req_t req
 	const struct asked asked = {.deed = DEED_OPEN,
 		.dir = INODE_LOCKS,
 		.name = inode ? inode->text : NULL,
-		.since_ns = since_ns & ~CARRY_MARKS};
+		.since_ns = since_ns & ~CARRY_MARKS,
+		.own = deadlock_own};
 
 	gate_refuse(daemon, req, error, asked);
 	hold_unwait(daemon, hold);

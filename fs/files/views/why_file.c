@@ -30,7 +30,9 @@ static void duration_write(uint64_t ms, struct text *text)
 static void removal_advise(const struct obstacle *found, struct text *text)
 {
 	if (found->lease)
-		text_printf(text, "; to release your own lease, remove leases/%s", found->name);
+		text_printf(text,
+			"; to release your own lease, remove leases/%s, with the @owner= that took it, if any",
+			found->name);
 	else
 		text_put(text, "; the lock is released when its holder closes the file");
 	text_printf(text, "; to break the hold, remove locks/%s@token=%llu", found->name,
@@ -64,6 +66,13 @@ static void held_write(const struct refusal *refusal, struct text *text)
 			"too many jobs of this name were in trouble; write ack again for the rest");
 		return;
 	}
+	if (refusal->own) {
+		text_printf(text,
+			"this process (pid %d) holds %s already, by a descriptor that it opened or inherited; "
+			"go on with that hold, or first close the descriptor in each process that has it",
+			refusal->by.kin[0].pid, refusal->obstacle.name);
+		return;
+	}
 	if (refusal->error == ETIMEDOUT) {
 		text_put(text, "waited ");
 		duration_write(refusal->waited_ms, text);
@@ -82,10 +91,12 @@ static void held_write(const struct refusal *refusal, struct text *text)
 						    : "it was in use until a moment ago");
 	if (refusal->obstacle.kind == OBSTACLE_HOLD)
 		why_range_write(&refusal->range, text);
-	if (refusal->dir == INODE_LEASES && refusal->error != ETIMEDOUT)
-		text_put(text,
-			"; to wait for it, add the option timeout=30s to its name; to renew your own lease, write with >> instead of >");
-	else if (refusal->deed == DEED_LOCK)
+	if (refusal->dir == INODE_LEASES && refusal->error != ETIMEDOUT) {
+		if (refusal->obstacle.lease)
+			text_put(text,
+				"; if it is yours, release it with rm, or renew it with >> instead of >");
+		text_put(text, "; to wait for it, add the option timeout=30s to its name");
+	} else if (refusal->deed == DEED_LOCK)
 		text_put(text, "; wait for the lock, or try again later");
 	else if (refusal->error == ETIMEDOUT)
 		text_put(text, "; set a longer timeout, or timeout=none");
@@ -114,7 +125,9 @@ static void limit_write(const struct refusal *refusal, struct text *text)
 static void absent_write(const struct refusal *refusal, struct text *text)
 {
 	if (refusal->dir == INODE_LEASES)
-		text_put(text, "there is no such lease; create the file with > to take it");
+		text_put(text,
+			"there is no such lease; if you had one, it has expired or was released; "
+			"to take one, write a time such as 10m with >");
 	else if (refusal->dir == INODE_FREEZES)
 		text_put(text, "it is not frozen; write a time such as 10m to freeze it");
 	else if (refusal->dir == INODE_JOBS)

@@ -35,9 +35,13 @@ static void write_explain(const struct refusal *refusal, struct text *text)
 		text_put(text, "a time such as 30s or 10m, at most 30 days");
 	if (refusal->dir == INODE_LEASES && strstr(refusal->said, "renew"))
 		text_put(text, ". The word renew works only with >>");
+	else if (refusal->dir == INODE_LEASES && !why_is_reason(refusal))
+		text_put(text, ". To release the lease, rm its file");
+	if (refusal->dir == INODE_FREEZES)
+		text_put(text, ". To end the freeze, rm its file");
 	if (refusal->dir == INODE_LOCKS)
 		text_put(text,
-			". But this lock lasts only while it is open; "
+			". But this lock lasts only while it is open; to release it, close the file; "
 			"to keep it longer, take a lease as in the mount's README");
 }
 

@@ -56,7 +56,7 @@ hold other y
 no "$TRY" "open:rw:$L/z"
 why "locks/z: you have reached the limit max_holds=2; close or release some, or mount with a higher max_holds"
 no "$TRY" "open:creat+wr+trunc:$M/leases/x"
-why "leases/x: x is held by $me$host (pid N); to wait for it, add the option timeout=30s to its name; to renew your own lease, write with >> instead of >"
+why "leases/x: x is held by $me$host (pid N); to wait for it, add the option timeout=30s to its name"
 let_go "$other"
 
 # Freezes.
@@ -65,7 +65,7 @@ no "$TRY" "open:rw:$L/f"
 [[ $(cat "$M/why") = "locks/f: f is frozen by $me until 20"*" UTC; to wait until the freeze ends, add the option frozen=wait to its name" ]] ||
 	fail "a freeze: $(cat "$M/why")"
 no bash -c "echo soon >'$M/freezes/f'"
-why "freezes/f: 'soon' is not understood; write a time such as 30s or 10m, at most 30 days"
+why "freezes/f: 'soon' is not understood; write a time such as 30s or 10m, at most 30 days. To end the freeze, rm its file"
 rm "$M/freezes/f"
 
 # A lock that would wait for itself.
@@ -73,12 +73,12 @@ exec 9>"$L/own"
 no bash -c "exec 8>'$L/own'"
 why "locks/own: waiting would never end (deadlock: pid N waits for own); release one of the locks first"
 no bash -c "echo foo >&9"
-why "locks/own: 'foo' is not understood; write renew, or renew and a time, as in renew 10m. But this lock lasts only while it is open; to keep it longer, take a lease as in the mount's README"
+why "locks/own: 'foo' is not understood; write renew, or renew and a time, as in renew 10m. But this lock lasts only while it is open; to release it, close the file; to keep it longer, take a lease as in the mount's README"
 exec 9>&-
 
 # A buffered file joins a reason and a failure. A prompt that looks for git's files leaves that refusal in place.
 no sh -c "printf 'reason \\nexit 3\\n' >'$L/own'"
-why "locks/own: 'reason ' is not understood; write reason, a blank, and up to 127 bytes. But this lock lasts only while it is open; to keep it longer, take a lease as in the mount's README"
+why "locks/own: 'reason ' is not understood; write reason, a blank, and up to 127 bytes. But this lock lasts only while it is open; to release it, close the file; to keep it longer, take a lease as in the mount's README"
 echo 1h >"$M/leases/own"
 no sh -c "printf 'reason nightly\\nexit 3\\n' >>'$M/leases/own'"
 stat "$M"/{locks,leases,freezes,jobs,status}/{.git,HEAD} >/dev/null 2>&1
@@ -99,7 +99,7 @@ why "renew: nobody holds own; lock it first"
 
 # What is no refusal does not look like one: a file that is not in the root, or one that is made.
 no cat "$M/leases/new"
-last="leases/new: there is no such lease; create the file with > to take it"
+last="leases/new: there is no such lease; if you had one, it has expired or was released; to take one, write a time such as 10m with >"
 why "$last"
 no test -e "$M/no-such-file"
 why "$last"
