@@ -197,18 +197,6 @@ static void host_note(const struct daemon *daemon, struct obstacle *found)
 		daemon->host.backend->host_name(&daemon->host, found->host, &local));
 }
 
-/* Returns true, and names that lock in the obstacle, if the sender's own hold was in the way. */
-static bool own_note(struct daemon *daemon, const struct asked *asked, struct refusal *refusal)
-{
-	const int error = refusal->error;
-	struct spec spec;
-
-	return asked->own && (error == EAGAIN || error == EEXIST || error == ETIMEDOUT) &&
-		refusal->obstacle.kind == OBSTACLE_HOLD &&
-		daemon_spec(daemon, refusal->dir, refusal->name, &spec) == OK &&
-		asked->own(daemon, &refusal->by, &spec, refusal->obstacle.name);
-}
-
 static void refusal_note(
 	struct daemon *daemon, fuse_req_t req, int error, const struct asked *asked)
 {
@@ -235,7 +223,7 @@ static void refusal_note(
 	text_keep(refusal->said, SAID_MAX, asked->said, asked->said ? asked->size : 0);
 	refusal->range = asked->range;
 	obstacle_note(daemon, req, refusal);
-	refusal->own = own_note(daemon, asked, refusal);
+	refusal->find_own = asked->find_own;
 	if (asked->blocker && refusal->obstacle.kind == OBSTACLE_HOLD)
 		blocker_note(asked->blocker, &refusal->obstacle);
 	if (daemon->host.backend->host_name &&
@@ -344,6 +332,20 @@ const struct refusal *refusal_find(fuse_req_t req)
 		}
 	}
 	return found;
+}
+
+bool refusal_find_own(fuse_req_t req, const struct refusal *refusal, char *name)
+{
+	struct daemon *daemon = fuse_req_userdata(req);
+	const int error = refusal->error;
+	struct process_id reader;
+	struct spec spec;
+
+	return refusal->find_own && (error == EAGAIN || error == EEXIST || error == ETIMEDOUT) &&
+		refusal->obstacle.kind == OBSTACLE_HOLD &&
+		process_family(fuse_req_ctx(req)->pid, &reader, 1) == 1 &&
+		daemon_spec(daemon, refusal->dir, refusal->name, &spec) == OK &&
+		refusal->find_own(daemon, reader, refusal->by.kin[0], &spec, name);
 }
 
 /* Other threads of the reader have requests of their own. */

@@ -25,8 +25,11 @@ enum deed {
 #define DIR_FILES 0 /* the value of asked::dir for a file in run/ or files/ */
 #define DIR_DECLARED (INODE_FIRST - 1)
 
-struct asker;
 struct daemon;
+
+/* The type of deadlock_find_own(), which is in a higher layer. */
+typedef bool own_finder(struct daemon *daemon, struct process_id reader, struct process_id asker,
+	const struct spec *wanted, char *name);
 
 /* What a refused request had asked for, and what was in its way. It is the argument of refuse(). */
 struct asked {
@@ -50,8 +53,8 @@ struct asked {
 	/* The byte range of `blocker` that conflicts with the request. If the request exceeded a limit, the range that
 	 * it asked for. */
 	struct range range;
-	/* deadlock_own() for an open that asks for a lock or a lease; otherwise NULL. */
-	bool (*own)(struct daemon *, const struct asker *, const struct spec *, char *name);
+	/* deadlock_find_own() for an open that asks for a lock or a lease; otherwise NULL. */
+	own_finder *find_own;
 };
 
 /* The sender of a request. */
@@ -79,7 +82,7 @@ struct refusal {
 	 * the pid of that lock's holder, or 0 if not known. */
 	bool lost;
 	int32_t lost_by;
-	bool own; /* the sender itself holds obstacle::name */
+	own_finder *find_own; /* as in struct asked */
 	enum deed deed;
 	uint32_t dir;
 	size_t name_len; /* the length of `name` before it was truncated */
@@ -90,8 +93,7 @@ struct refusal {
 };
 
 /* Replies to a request with the errno `error`, and remembers the refusal for the file "why". An `error` of 0 replies with
- * success and remembers nothing. Remembering costs no system call if the process is already known, except in
- * asked::own. */
+ * success and remembers nothing. Remembering costs no system call if the process is already known. */
 void refuse(fuse_req_t req, int error, const struct asked *asked);
 
 /* Calls refuse() for a request about the file with this inode number. The number is a fixed one, such as that of
@@ -115,5 +117,9 @@ bool refusal_is_outdated(fuse_req_t req, const struct refusal *refusal);
  * process or nearest ancestor. Their children in the same terminal session (getsid(2)) count too, so that `cat why` can
  * explain a failed `rm`. Returns NULL if this user has had no such refusal within ten minutes. */
 const struct refusal *refusal_find(fuse_req_t req);
+
+/* Returns true if `refusal` was caused by a hold of which the sender of `req` has a descriptor, and writes that lock's name to
+ * `name`. `cat why` inherits its script's descriptors. This reads /proc, which would be too slow at each refusal. */
+bool refusal_find_own(fuse_req_t req, const struct refusal *refusal, char *name);
 
 #endif

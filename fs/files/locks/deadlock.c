@@ -6,7 +6,6 @@
 #include "core/rules/deadlock.h"
 #include "core/rules/file_lock.h"
 #include "fs/files/common/daemon.h"
-#include "fs/files/common/refusal.h"
 #include "fs/system/clock.h"
 #include "fs/system/proc/proc.h"
 #include "fs/system/proc/process.h"
@@ -245,28 +244,22 @@ static bool names_meet(const char *first, const char *second, char *common)
 	return false;
 }
 
-bool deadlock_own(
-	struct daemon *daemon, const struct asker *asker, const struct spec *wanted, char *name)
+bool deadlock_find_own(struct daemon *daemon, struct process_id reader, struct process_id asker,
+	const struct spec *wanted, char *name)
 {
-	struct process_id process = asker->kin[0];
 	uint64_t inodes[FILES_MAX];
 	struct spec held;
-	int count = 0;
 
-	process.host = host_number(&daemon->host);
-	for (size_t i = 0; i < KIN && asker->kin[i].pid > 0; i++)
-		if (process_has_opened(asker->kin[i])) {
-			count = proc_descriptors(
-				process, daemon->orphans.device, inodes, FILES_MAX);
-			break;
-		}
+	reader.host = asker.host = host_number(&daemon->host);
+	const int count = proc_descriptors(reader, daemon->orphans.device, inodes, FILES_MAX);
+
 	for (int i = 0; i < count; i++) {
 		struct inode *inode = inode_find(&daemon->inodes, inodes[i]);
 
 		if (inode && inode->dir == INODE_LOCKS && inode->holds.next != &inode->holds &&
 			!has_lost(daemon->host.engine, inode) &&
 			daemon_spec(daemon, INODE_LOCKS, inode->text, &held) == OK &&
-			blocks_itself(daemon, inode, process, &held, wanted) &&
+			blocks_itself(daemon, inode, asker, &held, wanted) &&
 			names_meet(held.names, wanted->names, name))
 			return true;
 	}

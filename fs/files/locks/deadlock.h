@@ -4,7 +4,8 @@
 
 #include <stdbool.h>
 
-struct asker;
+#include "fs/system/proc/process.h"
+
 struct daemon;
 struct spec;
 
@@ -12,10 +13,9 @@ struct spec;
  * processes have. True: there are more. */
 bool deadlocks_look(struct daemon *daemon);
 
-/* Returns true if the sender of a refused request has a descriptor of a hold that blocks `wanted`, and writes that lock's
- * name to `name`, which has room for any. Returns false if it is not sure. Reads /proc only if the sender or a near ancestor
- * has opened a lock. */
-bool deadlock_own(
-	struct daemon *daemon, const struct asker *asker, const struct spec *wanted, char *name);
+/* Returns true if `reader` has a descriptor of a hold that blocks `wanted`, the request of its relative `asker`. Writes that
+ * lock's name to `name`, which has room for any. Returns false if it is not sure. */
+bool deadlock_find_own(struct daemon *daemon, struct process_id reader, struct process_id asker,
+	const struct spec *wanted, char *name);
 
 #endif

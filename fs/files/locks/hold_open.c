@@ -69,7 +69,7 @@ static void hold_refuse(struct daemon *daemon, struct hold *hold, fuse_req_t req
 		.dir = INODE_LOCKS,
 		.name = inode ? inode->text : NULL,
 		.since_ns = since_ns & ~CARRY_MARKS,
-		.own = deadlock_own};
+		.find_own = deadlock_find_own};
 
 	gate_refuse(daemon, req, error, asked);
 	hold_unwait(daemon, hold);

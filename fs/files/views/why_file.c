@@ -66,13 +66,6 @@ static void held_write(const struct refusal *refusal, struct text *text)
 			"too many jobs of this name were in trouble; write ack again for the rest");
 		return;
 	}
-	if (refusal->own) {
-		text_printf(text,
-			"this process (pid %d) holds %s already, by a descriptor that it opened or inherited; "
-			"go on with that hold, or first close the descriptor in each process that has it",
-			refusal->by.kin[0].pid, refusal->obstacle.name);
-		return;
-	}
 	if (refusal->error == ETIMEDOUT) {
 		text_put(text, "waited ");
 		duration_write(refusal->waited_ms, text);
@@ -299,6 +292,20 @@ static void reason_write(const struct refusal *refusal, struct text *text)
 	}
 }
 
+/* Says that the reader holds the lock itself. Returns false if it does not. */
+static bool own_write(fuse_req_t req, const struct refusal *refusal, struct text *text)
+{
+	char name[NAME_MAX_LEN + 1];
+
+	if (!refusal_find_own(req, refusal, name))
+		return false;
+	text_printf(text,
+		"this process holds %s already, by a descriptor that it opened or inherited; "
+		"go on with that hold, or first close the descriptor in each process that has it",
+		name);
+	return true;
+}
+
 /* A later command may have failed before it reached the mount. */
 static void age_write(const struct refusal *refusal, struct text *text)
 {
@@ -324,7 +331,9 @@ void why_render(fuse_req_t req, struct text *text)
 	}
 	if (!refusal)
 		return;
-	if (refusal_is_outdated(req, refusal))
+	const bool outdated = refusal_is_outdated(req, refusal);
+
+	if (outdated)
 		text_put(text, "the mount did not deny your last request; an earlier one was ");
 	if (refusal->dir != INODE_ROOT && folder) { /* else the name is a whole path */
 		text_put(text, folder);
@@ -332,7 +341,8 @@ void why_render(fuse_req_t req, struct text *text)
 	}
 	text_plain(text, refusal->name, strlen(refusal->name));
 	text_put(text, ": ");
-	if (!import_write(refusal, text) && !why_plain_write(refusal, text))
+	if (!import_write(refusal, text) && !why_plain_write(refusal, text) &&
+		(outdated || !own_write(req, refusal, text)))
 		reason_write(refusal, text);
 	age_write(refusal, text);
 	text_put(text, "\n");

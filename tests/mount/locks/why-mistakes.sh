@@ -14,7 +14,7 @@ told() {
 }
 
 # A process that would wait for itself.
-own='this process (pid *) holds'
+own='this process holds'
 told "$own a already" 'exec 9>locks/a; : >locks/a@try'
 told "$own b already" 'exec 9>locks/b; (: >locks/b@try)'
 told "$own c already" 'exec 9>locks/c; : >locks/c@timeout=10ms'
@@ -23,6 +23,7 @@ told "$own f already" 'exec 9>locks/e+f; : >locks/f+g@try'
 told "$own h already" 'exec 9>locks/h@shared; : >locks/h@try'
 told "$own i already" 'exec 9>locks/i@slots=2 8>locks/i@slots=2; : >locks/i@slots=2,try'
 told "$own j already" 'exec 9>locks/j@slots=2; : >locks/j@slots=2,take=2,try'
+told "$own n already" 'exec 9>locks/n; bash -c ": >locks/n@try" 9>&-' # a child would wait for its script
 check "the advice to close it" bash -ec "exec 9>'$L/k'; exec 9>&-; : >'$L/k@timeout=30s'"
 
 # A process that would wait for somebody else.
@@ -32,7 +33,6 @@ hold half pool@slots=2
 told "$other" 'exec 9>locks/l; : >locks/busy@try'
 told "$other" 'exec 9>locks/m@shared; : >locks/m+busy@shared,try'
 told "$other" 'exec 9>locks/pool@slots=2; : >locks/pool@slots=2,try'
-told "$other" 'exec 9>locks/n; bash -c ": >locks/n@try" 9>&-'
 # shellcheck disable=SC2016
 told "$other" 'exec 9>locks/o; rm "locks/o@token=$(jq .holder.token status/o.json)"; echo 1m >leases/o; : >locks/o@try'
 let_go "$holder"
