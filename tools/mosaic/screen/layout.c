@@ -103,7 +103,7 @@ static bool cells_choose(struct layout *layout, int columns, int rows, bool halv
 	int beside = columns - GAP - SIDE_LEAST, under = rows - below_least(rows);
 	struct layout below = *layout;
 
-	for (int cells = CELLS_TWO; cells <= (halves ? CELLS_HALF : CELLS_ONE); cells++) {
+	for (int cells = CELLS_TWO; cells <= (halves ? CELLS_HALF : CELLS_TWO); cells++) {
 		if (cells_fit(layout, (enum cells)cells, beside, rows))
 			return true;
 		if (cells_fit(layout, (enum cells)cells, columns, under))
@@ -135,10 +135,8 @@ void layout_picture(
 	struct layout *layout, uint64_t gx, uint64_t gy, int columns, int rows, bool halves)
 {
 	*layout = (struct layout){.gx = gx, .gy = gy};
-	for (int cells = CELLS_TWO; cells <= CELLS_ONE; cells++)
-		if ((cells == CELLS_TWO || !halves) &&
-			cells_fit(layout, (enum cells)cells, columns, rows))
-			return;
+	if (cells_fit(layout, CELLS_TWO, columns, rows))
+		return;
 	if (!halves || !cells_fit(layout, CELLS_HALF, columns, rows))
 		cells_shrink(layout, halves, columns, rows);
 }

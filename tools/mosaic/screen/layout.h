@@ -12,8 +12,8 @@ struct box {
 /* How a cell of the terminal, twice as high as it is wide, shows tiles. */
 enum cells {
 	CELLS_TWO,  /* two cells are a tile */
-	CELLS_ONE,  /* a cell is a tile, or stands for several */
 	CELLS_HALF, /* the upper half of a cell is one, the lower half another: U+2580 */
+	CELLS_ONE,  /* a cell stands for several, twice as many down as across */
 };
 
 struct layout {
