@@ -1,5 +1,6 @@
 // Browser tests in which nodes fail while the playground's page is in use.
 import assert from 'node:assert/strict';
+import { rm, writeFile } from 'node:fs/promises';
 import { agreed, card, click, exceeds, laptop, leader, open, sees, shoot, urls } from './browser.js';
 import { create } from './items.js';
 import { drawn, inWindow } from './panels.js';
@@ -64,6 +65,45 @@ async function mosaic(page) {
 	for (const id of [0, 1, 2]) await drawn(page, '#mosaic canvas', `node-${id}`);
 }
 
+/** Paints by a click, and pauses these nodes once all have painted. A freeze keeps the run from ending before that. */
+async function pauseWhilePainting(page, ...ids) {
+	const freeze = `${process.env.MOUNT}/freezes/@all`;
+	await click(page, 'Paint the mosaic');
+	await sees(page, '#mosaic .state', 'Painting');
+	await sees(page, '.painters', /0: [1-9].*1: [1-9].*2: [1-9]/);
+	await writeFile(freeze, '10m\n');
+	await sees(page, '#mosaic .result', 'the lock is frozen');
+	await click(page, `Pause node ${ids[0]}`);
+	await sees(page, '.verdict', 'Two nodes agree');
+	for (const id of ids.slice(1)) {
+		await click(page, `Pause node ${id}`);
+		await sees(page, '#mosaic .result', `Nodes ${ids.toSorted().join(' and ')} are paused. The picture is verified once you resume them.`);
+		await click(page, `Resume node ${id}`);
+		await sees(page, `${card(id)} .health`, /^Healthy/);
+	}
+	await sees(page, `${card(0)} .health`, /^Healthy/);
+	await rm(freeze);
+	await sees(page, '#mosaic .count', '832 of 832');
+	await sees(page, '#mosaic .result', `Node ${ids[0]} is paused. The picture is verified once you resume or kill it.`);
+	assert.equal(await page.textContent('#mosaic .state'), 'Painting');
+}
+
+/** The mosaic says that its check waits for a paused node, and both of the remedies that it names work. */
+async function waiting(page) {
+	await pauseWhilePainting(page, 1);
+	await shoot(page, 'waiting');
+	await click(page, 'Resume node 1');
+	await sees(page, '#mosaic .state', 'Verified');
+	await sees(page, '#mosaic .result', '832 tiles, each once');
+	await agreed(page);
+
+	await pauseWhilePainting(page, 2, 1);
+	await click(page, 'Kill node 2');
+	await sees(page, '#mosaic .state', 'Verified');
+	await click(page, 'Restart node 2');
+	await agreed(page);
+}
+
 /** A node is killed and restarted from the dock, without scrolling back to its card. The graphs mark what happened. */
 async function dock() {
 	const page = await open(0, laptop);
@@ -110,4 +150,4 @@ async function offline(page) {
 	await page.waitForSelector('#locks[data-stale]');
 }
 
-export default { kill, pause, partition, mosaic, dock, minority, offline };
+export default { kill, pause, partition, mosaic, waiting, dock, minority, offline };

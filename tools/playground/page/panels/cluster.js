@@ -61,9 +61,14 @@ function showButtons(card, node, status) {
 	show(card, '.power', `${cure ?? 'Kill'} node ${node.id}`);
 	power.className = `power ${cure ? 'primary' : 'danger'}`;
 	onClick(power, () => control(cure ? 'restart' : 'kill', node, status));
-	for (const action of /** @type {const} */ (['pause', 'partition'])) {
-		const button = find(card, `button.${action}`);
-		button.disabled = node.state !== 'running';
+	// While a node is paused, the button that paused it kills it.
+	const paused = node.state === 'paused';
+	const pause = find(card, 'button.pause');
+	show(card, '.pause', paused ? 'Kill' : 'Pause');
+	pause.classList.toggle('danger', paused);
+	pause.title = paused ? 'End the node’s processes' : 'Stop the node’s processes, as if its machine hung';
+	for (const [button, action] of /** @type {const} */ ([[pause, paused ? 'kill' : 'pause'], [find(card, 'button.partition'), 'partition']])) {
+		button.disabled = node.state !== 'running' && action !== 'kill';
 		button.ariaLabel = `${button.textContent} node ${node.id}`;
 		onClick(button, () => control(action, node, status));
 	}

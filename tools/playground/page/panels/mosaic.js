@@ -4,6 +4,7 @@ import { get, poll, post } from '../lib/api.js';
 import { find, show, tinted } from '../lib/dom.js';
 import { capital, number } from '../lib/format.js';
 import { colour } from '../lib/graph.js';
+import { cluster } from '../lib/live.js';
 
 /**
  * @typedef {{x: number, y: number, node: number, rgb: string}} Tile
@@ -50,6 +51,22 @@ function clear(mosaic) {
 	}
 }
 
+/** Says what a run in progress is waiting for, or returns ''. @param {Mosaic} mosaic */
+function obstacle(mosaic) {
+	const nodes = cluster?.nodes ?? [];
+	const majority = nodes.filter((node) => node.state === 'running').length >= 2;
+	const complete = mosaic.painted === mosaic.total;
+	// The check waits for every worker, but a node that was paused before the run began has none.
+	const paused = nodes.filter(({ id, state }) => state === 'paused' && (mosaic.by_node[id] || complete || !majority)).map(({ id }) => id);
+	if (paused.length > 1) return `Nodes ${paused.join(' and ')} are paused. The picture is verified once you resume them.`;
+	// Without a majority, killing the node would not let the painting go on.
+	if (paused.length) return `Node ${paused[0]} is paused. The picture is verified once you ${majority ? 'resume or kill' : 'resume'} it.`;
+	if (Date.now() - advancedAt <= STALL_MS) return '';
+	if (complete) return 'All tiles are painted. The picture is verified once the last worker has ended.';
+	if (!majority) return 'The workers are waiting, because a node on its own grants no locks. Bring a node back to continue.';
+	return 'The workers are waiting. Either the lock is frozen, or a failed node holds it for about 3 seconds more.';
+}
+
 /** @param {Mosaic} mosaic */
 function showProgress(mosaic) {
 	const painting = mosaic.state === 'painting';
@@ -61,9 +78,7 @@ function showProgress(mosaic) {
 	find(panel, 'progress').value = mosaic.painted / mosaic.total || 0;
 	show(panel, '.count', mosaic.state !== 'idle' ? `${number(mosaic.painted)} of ${number(mosaic.total)} tiles` : '');
 	show(panel, '.painters', mosaic.by_node.map((painted, id) => tinted(id, `Node ${id}: ${number(painted)}`)));
-	show(panel, '.result', Date.now() - advancedAt > STALL_MS
-		? 'The workers are waiting. Either the lock is frozen, or a failed node holds it for about 3 seconds more.'
-		: capital(mosaic.verdict ?? ''));
+	show(panel, '.result', painting ? obstacle(mosaic) : capital(mosaic.verdict ?? ''), painting ? 'warn' : '');
 }
 
 const refresh = poll(panel, () => (shown?.state === 'painting' ? 250 : 1500), async () => {
