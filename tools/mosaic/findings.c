@@ -12,6 +12,7 @@
 #include "base/json.h"
 #include "base/lines.h"
 #include "base/moment.h"
+#include "base/str.h"
 #include "mosaic/amount.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/plan.h"
@@ -25,6 +26,7 @@ static bool finding(bool seen, const char *format, ...) __attribute__((format(pr
 static bool finding(bool seen, const char *format, ...)
 {
 	bool colour = output_colour(stdout);
+	char text[256];
 	va_list args;
 
 	printf("  %s%s%s  ",
@@ -33,9 +35,9 @@ static bool finding(bool seen, const char *format, ...)
 			       : "\033[1;31m",
 		seen ? "passed" : "failed", colour ? "\033[0m" : "");
 	va_start(args, format);
-	vprintf(format, args);
+	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);
-	putchar('\n');
+	message_print(stdout, strlen("  passed  "), text);
 	return seen;
 }
 
@@ -160,15 +162,23 @@ static bool corrupt_print(const struct run *run, const struct tally *tally, bool
 	return all;
 }
 
-static bool nolock_print(const struct verdict *verdict)
+/* Returns what the workers broke without a lock, or NULL if they did not collide. */
+static const char *collisions_text(const struct verdict *verdict)
 {
 	const struct fault *faults = verdict->faults;
 
 	if (!faults[INVARIANT_ONCE].count && !faults[INVARIANT_CHAIN].count)
-		return finding(false, "Without the lock, no workers collided; try more --workers");
-	return finding(true, "Without the lock, the mosaic broke: %s, %s",
+		return NULL;
+	return str("Without the lock, the mosaic broke: %s, %s",
 		amount_of(faults[INVARIANT_ONCE].count, "duplicate"),
 		amount_of(faults[INVARIANT_CHAIN].count, "broken link"));
+}
+
+static bool nolock_print(const char *collisions)
+{
+	if (!collisions)
+		return finding(false, "Without the lock, no workers collided; try more --workers");
+	return finding(true, "%s", collisions);
 }
 
 static bool impatient_print(const struct run *run, const struct tally *tally)
@@ -193,9 +203,16 @@ bool findings_print(const struct run *run, const struct verdict *verdict)
 	const bool whole = verdict_broken(verdict) == 0;
 	const struct plan *plan = run->plan;
 	const char *scenario = scenario_word(plan->scenario);
+	const char *collisions = mosaic_locked(run->mosaic) ? NULL : collisions_text(verdict);
 	struct tally tally = tally_take(run);
 	bool all = true;
 
+	/* To a person, "passed" below FAILED reads as a contradiction. */
+	if (collisions && !plan_is_set(plan) && output_width()) {
+		message_print(stdout, 0,
+			str("This failure is the point of the scenario. %s.", collisions));
+		return true;
+	}
 	if (plan->scenario != SCENARIO_NONE)
 		printf("%c%s scenario checks:\n", toupper(*scenario), scenario + 1);
 	else if (plan_is_set(plan))
@@ -213,7 +230,7 @@ bool findings_print(const struct run *run, const struct verdict *verdict)
 			"The audit log shows %s by the holders",
 			amount_of(run->watch.evidence.renewals, "renewal"));
 	if (plan->scenario == SCENARIO_NOLOCK)
-		all &= nolock_print(verdict);
+		all &= nolock_print(collisions);
 	else if (plan->scenario != SCENARIO_NONE)
 		all &= finding(whole,
 			whole ? "Every tile was painted exactly once" : "The mosaic is not intact");

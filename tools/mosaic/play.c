@@ -119,10 +119,14 @@ static int play_all(struct mosaic *mosaic, const struct plan *plan, const struct
 	}
 	putchar('\n');
 	for (scenario = SCENARIO_HAPPY; scenario < SCENARIO_ALL; scenario++) {
-		printf("%-8s %s\n", scenario_word(scenario),
+		const bool broke = scenario == SCENARIO_NOLOCK && seen[scenario];
+
+		printf("%-8s %s%s\n", scenario_word(scenario),
 			!fits[scenario]          ? "skipped (needs --private)"
 				: seen[scenario] ? "passed"
-						 : "failed");
+						 : "failed",
+			broke && output_width() ? " (the mosaic broke, as it should without a lock)"
+						: "");
 		all &= seen[scenario] || !fits[scenario];
 	}
 	return all ? CODE_OK : CODE_ERROR;

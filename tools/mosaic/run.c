@@ -233,7 +233,7 @@ static int run_verdict(const struct run *run, bool *seen)
 	*seen = findings_print(run, &verdict);
 	snprintf(path, sizeof(path), "%.4000s/" MOSAIC_PICTURE, run->mosaic->dir);
 	text_clean(path);
-	puts(path);
+	printf("%s%s\n", output_width() ? "The picture is saved as " : "", path);
 	return *seen ? code : CODE_ERROR;
 }
 

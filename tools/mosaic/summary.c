@@ -9,6 +9,7 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "base/moment.h"
+#include "base/str.h"
 #include "mosaic/amount.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/run.h"
@@ -55,11 +56,41 @@ void summary_write(const struct run *run)
 	close(fd);
 }
 
+/* Prints how long the workers waited. A worker reports only the try that got the lock, so --timeout limits these figures. */
+static void waits_print(const struct run *run)
+{
+	const struct reports *reports = &run->reports;
+	const uint64_t timeouts =
+		reports->counts[REPORT_TIMEOUT] + reports->counts[REPORT_IMPATIENT];
+	const char *half = amount_waited(reports_percentile(reports, 50));
+	const char *most = amount_waited(reports_percentile(reports, 95));
+	const char *were = timeouts == 1 ? "was" : "were";
+	char limit[DURATION_TEXT];
+
+	if (!output_width()) {
+		printf("The median wait for the lock was %s, and 95 %% were within %s.\n", half,
+			most);
+		if (timeouts)
+			printf("%s timed out and %s retried, which is expected.\n",
+				amount_of(timeouts, "wait"), were);
+		return;
+	}
+	message_print(stdout, 0,
+		str("Tries that got the lock waited a median of %s, and 95 %% at most %s.", half,
+			most));
+	duration_spell(limit, run->mosaic->timeout_ms);
+	if (timeouts)
+		message_print(stdout, 0,
+			str("Another %s timed out%s and %s repeated, which is expected.",
+				timeouts == 1 ? "try" : str("%s tries", amount_text(timeouts)),
+				str_if(!reports->counts[REPORT_IMPATIENT], " after %s", limit),
+				were));
+}
+
 /* Prints the number of each kind of disturbance, and leaves out those that did not happen. */
 static void mishaps_print(const struct run *run)
 {
 	const uint64_t *counts = run->reports.counts;
-	const uint64_t timeouts = counts[REPORT_TIMEOUT] + counts[REPORT_IMPATIENT];
 	const struct {
 		uint64_t count;
 		const char *noun, *rest;
@@ -71,13 +102,11 @@ static void mishaps_print(const struct run *run)
 			"repainted after a worker died or lost the lock"},
 	};
 
-	if (timeouts)
-		printf("%s timed out and %s retried, which is expected.\n",
-			amount_of(timeouts, "wait"), timeouts == 1 ? "was" : "were");
 	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++)
 		if (all[i].count)
-			printf("%s %s %s.\n", amount_of(all[i].count, all[i].noun),
-				all[i].count == 1 ? "was" : "were", all[i].rest);
+			message_print(stdout, 0,
+				str("%s %s %s.", amount_of(all[i].count, all[i].noun),
+					all[i].count == 1 ? "was" : "were", all[i].rest));
 }
 
 /* Prints the length of the log, and the last hash of its chain. */
@@ -85,10 +114,14 @@ static void log_print(const struct run *run)
 {
 	cJSON *status = mosaic_locked(run->mosaic) ? mount_status(run->watch.mount, NULL) : NULL;
 	const cJSON *log = json_object(status, "log");
+	const char *events = amount_of((uint64_t)json_int(log, "seq", 0), "event");
 
-	if (log)
-		printf("The audit log has %s (last hash %.12s).\n",
-			amount_of((uint64_t)json_int(log, "seq", 0), "event"), json_text(log, "h"));
+	if (log && output_width())
+		message_print(stdout, 0,
+			str("The lock service logged %s; their hash chain ends in %.12s.", events,
+				json_text(log, "h")));
+	else if (log)
+		printf("The audit log has %s (last hash %.12s).\n", events, json_text(log, "h"));
 	cJSON_Delete(status);
 }
 
@@ -98,20 +131,20 @@ void summary_print(const struct run *run)
 	char took[DURATION_TEXT];
 
 	duration_spell(took, took_ms);
-	printf("%" PRIu64 " of %" PRIu64 " tiles painted by %s in %s%s%s.\n", run->board.done,
-		run->board.total, amount_of(run->mosaic->workers, "worker"), took,
-		mosaic_locked(run->mosaic) ? "" : ", without a lock",
-		run->stopped ? ", then stopped" : "");
+	message_print(stdout, 0,
+		str("%" PRIu64 " of %" PRIu64 " tiles painted by %s in %s%s%s.", run->board.done,
+			run->board.total, amount_of(run->mosaic->workers, "worker"), took,
+			mosaic_locked(run->mosaic) ? "" : ", without a lock",
+			run->stopped ? ", then stopped" : ""));
 	for (size_t i = 0; i < run->mosaic->hosts.count; i++)
 		printf("Host %s painted %s.\n", run->mosaic->hosts.all[i].name,
 			amount_of(run->board.by_host[i], "tile"));
 	if (mosaic_locked(run->mosaic))
-		printf("The median wait for the lock was %s, and 95 %% were within %s.\n",
-			amount_waited(reports_percentile(&run->reports, 50)),
-			amount_waited(reports_percentile(&run->reports, 95)));
+		waits_print(run);
 	mishaps_print(run);
 	if (run->frames)
-		printf("The display drew %.1f frames a second, at most %u ms apart.\n",
-			run->frames * 1000.0 / (double)took_ms, run->slowest_ms);
+		message_print(stdout, 0,
+			str("The display drew %.1f frames a second, at most %u ms apart.",
+				run->frames * 1000.0 / (double)took_ms, run->slowest_ms));
 	log_print(run);
 }

@@ -7,6 +7,7 @@ struct run;
 /* Appends a line to mosaic.stats.jsonl. Errors are ignored. */
 void summary_write(const struct run *run);
 
+/* Scripts read what this prints into a pipe, so those words must not change. A terminal gets more explanation. */
 void summary_print(const struct run *run);
 
 #endif

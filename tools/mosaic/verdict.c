@@ -9,7 +9,9 @@
 #include "base/str.h"
 #include "mosaic/amount.h"
 
-#define BAND 80 /* the most columns of a band */
+#define BAND 80   /* the most columns of a band */
+#define DETAIL 36 /* the column at which the details of a fault begin */
+#define NARROW 70 /* on fewer columns, those details get a line of their own */
 #define RED "\033[1;97;41m"
 #define GREEN "\033[1;97;42m"
 #define PLAIN "\033[0m"
@@ -67,16 +69,19 @@ static void band_print(const char *colour, const char *text)
 
 static void faults_print(const struct verdict *verdict, bool colour)
 {
+	const bool narrow = output_width() > 0 && output_width() < NARROW;
+
 	for (int i = 0; i < INVARIANTS; i++) {
 		const struct fault *fault = &verdict->faults[i];
 
 		if (!fault->count)
 			continue;
-		printf("  %s%-32s%s  %s", colour ? "\033[31m" : "", failures[i],
-			colour ? PLAIN : "", fault->first);
-		if (fault->count > 1)
-			printf(" (and %s more)", amount_text(fault->count - 1));
-		putchar('\n');
+		printf("  %s%-*s%s%s", colour ? "\033[31m" : "", DETAIL - 4, failures[i],
+			colour ? PLAIN : "", narrow ? "\n    " : "  ");
+		message_print(stdout, narrow ? 4 : DETAIL,
+			str("%s%s", fault->first,
+				str_if(fault->count > 1, " (and %s more)",
+					amount_text(fault->count - 1))));
 	}
 }
 
@@ -91,18 +96,26 @@ static void failure_print(const struct verdict *verdict, bool colour)
 		puts("first offending tile: none, because the damage is outside the tiles");
 	faults_print(verdict, colour);
 	if (holds)
-		printf("  %s passed.\n", amount_of(holds, "other check"));
+		printf("  %s %s.\n", amount_of(holds, "other check"),
+			output_width() ? "found no fault" : "passed");
 }
 
 void verdict_print(const struct verdict *verdict)
 {
 	bool colour = output_colour(stdout);
+	const char *verified = str("VERIFIED  %" PRIu64 " tiles, each once%s; chain intact",
+		verdict->total, verdict->ordered ? " and in order" : "");
 
 	if (verdict_broken(verdict)) {
 		failure_print(verdict, colour);
 		return;
 	}
-	band_print(GREEN,
-		str("VERIFIED  %" PRIu64 " tiles, each once%s; chain intact up to %.12s",
-			verdict->total, verdict->ordered ? " and in order" : "", verdict->h));
+	if (!output_width()) {
+		printf("%s up to %.12s\n", verified, verdict->h);
+		return;
+	}
+	band_print(GREEN, verified);
+	message_print(stdout, 0,
+		str("The workers' ledger lists the tiles; its hash chain ends in %.12s.",
+			verdict->h));
 }

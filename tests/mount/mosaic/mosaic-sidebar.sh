@@ -20,6 +20,7 @@ in_order() {
 # ---- a small terminal ----
 paint 80x24 small --timeout 20ms
 sees 'timeouts +[1-9][0-9,]* \(expected, retried\)'
+sees 'wait/try +median'
 press h
 sees 'There is only one host'
 check "the keys stay beside a message" on_screen 'f freeze .* q quit'

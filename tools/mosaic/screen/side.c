@@ -151,7 +151,7 @@ static void figures_draw(const struct side *side, struct flow *flow)
 		return;
 	flow_entry(flow, TINT_PLAIN, "timeouts",
 		timeouts ? str("%s (expected, retried)", amount_text(timeouts)) : "0", "");
-	flow_entry(flow, TINT_PLAIN, "wait",
+	flow_entry(flow, TINT_PLAIN, "wait/try",
 		str("median %s, p95 %s", amount_waited(side->wait_half),
 			amount_waited(side->wait_most)),
 		"");
