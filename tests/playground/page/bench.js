@@ -1,7 +1,7 @@
 // Starts a benchmark by clicks, kills the page's own node, and compares the panel with the API.
 import assert from 'node:assert/strict';
 import { browser, card, click, errors, exceeds, figure, open, sees, shoot, urls } from './browser.js';
-import { drawn } from './panels.js';
+import { drawn, showsResult } from './panels.js';
 
 /** A tab that opens now draws the run from its beginning, at the left of the graphs. */
 async function visitor(id) {
@@ -50,10 +50,11 @@ try {
 	await page.setViewportSize({ width: 375, height: 700 });
 	await page.waitForFunction(() => document.documentElement.scrollWidth <= 375);
 	await shoot(page, 'bench-phone');
-	await page.setViewportSize({ width: 1280, height: 3400 });
 	await page.fill('#benchmark [name="rate"]', '');
 	await page.fill('#benchmark [name="concurrency"]', '200');
-	await click(page, 'Start benchmark');
+	await showsResult(page, 'Start benchmark', '#benchmark', '#benchmark .rates');
+	await page.setViewportSize({ width: 1280, height: 3400 });
+	await page.evaluate(() => scrollTo(0, 0));
 	await sees(page, '#items .changes', /\d changes \(grouped\)/);
 	await shoot(page, 'bench-summed');
 	await click(page, 'Stop', '#benchmark');

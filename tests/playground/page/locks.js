@@ -99,6 +99,10 @@ async function locks(page) {
 	await page.fill('[name=lock]', 'no good');
 	await click(page, 'Take on node 0');
 	await sees(page, '#toast[data-tone="bad"]', 'name. Use 1 to 128 letters');
+	await page.fill('[name=lock]', 'good');
+	await click(page, 'Explain', '#locks form');
+	await sees(page, '#shell li', 'why good');
+	assert.equal(await page.textContent('#toast'), '', 'an error goes when the next action succeeds');
 }
 
 /** Each kind is taken by a click and broken. Its shell line then makes the same hold, which the line of the break ends. */
@@ -135,6 +139,11 @@ async function deadlock(page) {
 	await together(() => click(page, 'Make a deadlock'));
 	await sees(page, '#shell li', /exit 2[^]*waiting would deadlock/);
 	await sees(page, '#shell li', /exit 0.*guard (left|right)/);
+	const refused = Number(await page.getAttribute('#shell li:has-text("would deadlock")', 'data-node'));
+	const names = ['left', 'right'];
+	assert.equal(await page.textContent('.outcome'), `Node ${1 - refused} held “${names[1 - refused]}” and waited for node ${refused}, `
+		+ `which held “${names[refused]}” and waited for node ${1 - refused}. `
+		+ `Lokt refused node ${refused}, so its job exited with 2, and node ${1 - refused} got both locks.`);
 	await shoot(page, 'deadlock');
 	for (const name of ['left', 'right']) await free(page, name);
 	const lines = (await page.locator('#shell code:visible').allTextContents()).slice(0, 2);

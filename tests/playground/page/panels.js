@@ -23,6 +23,19 @@ export async function inWindow(page, element) {
 	assert.ok(y >= 0 && y + height <= page.viewportSize().height, `${element} is in the window`);
 }
 
+/** Clicks a button that is at the lower edge of the window, and waits until `result` shows `text` where no bar or toast covers it. */
+export async function showsResult(page, name, within, result, text = '') {
+	const button = page.locator(within).getByRole('button', { name, exact: true }).first();
+	await button.evaluate((element) => element.scrollIntoView({ block: 'end' }));
+	await button.click();
+	await sees(page, result, text);
+	await page.waitForFunction((where) => {
+		const box = (selector) => document.querySelector(selector)?.getBoundingClientRect();
+		const covers = ['#dock:not([hidden])', '#toast:not(:empty)'].map((cover) => box(cover)?.top ?? innerHeight);
+		return box(where).height > 0 && box(where).top >= box('.top').bottom && box(where).bottom <= Math.min(...covers);
+	}, result, { polling: 50 });
+}
+
 async function monitor(page) {
 	await sees(page, '#serving', /^Node 0 · (Leader|Follower)/);
 	for (const id of [0, 1, 2]) await sees(page, card(id), /Healthy\s*Raft commit\d[^]*Hash of entry [\d,]+[0-9a-f]{8}\s*In sync/);
@@ -170,6 +183,27 @@ async function phone() {
 	await page.close();
 }
 
+/** On a phone, each action brings its result into the window. */
+async function results() {
+	const page = await open(0, (tab) => tab.setViewportSize({ width: 390, height: 844 }));
+	await showsResult(page, 'Paint the mosaic', '#mosaic', '#mosaic .state', 'Painting');
+	await click(page, 'Stop painting');
+	await sees(page, '#toast', 'The mosaic is stopped');
+	await showsResult(page, 'Make a deadlock', '#locks', '.outcome', /refused|without a deadlock/);
+	await page.waitForSelector('.held li', { state: 'detached' });
+	await page.fill('[name=seconds]', '600');
+	await showsResult(page, 'Take on node 1', '#locks', '.held', 'Held by node 1');
+	await showsResult(page, 'Explain', '#locks form', '#shell li', 'What you can do');
+	await showsResult(page, 'Freeze', '#locks form', '.held', 'Frozen');
+	await showsResult(page, 'Explain', '.held', '#shell li .ran code', 'why deploy');
+	for (const name of ['Unfreeze', 'Break']) await click(page, name, '.held');
+	await showsResult(page, 'Start on all nodes', '#jobs', '.board tbody', 'backup');
+	await showsResult(page, 'Make the job fail', '#jobs', '.board tbody', '✗');
+	await showsResult(page, 'Acknowledge', '#jobs', '.board tbody', 'acknowledged');
+	await showsResult(page, 'View rules', '#security', '.settings form', 'IP rules');
+	await page.close();
+}
+
 /** A panel is drawn only once it is in view, but its buttons need their labels before that. */
 async function labels() {
 	const page = await open(0, laptop);
@@ -178,4 +212,4 @@ async function labels() {
 	await page.close();
 }
 
-export default { labels, monitor, flood, chain, comparison, hashes, tabs, hidden, phone };
+export default { labels, monitor, flood, chain, comparison, hashes, tabs, hidden, phone, results };

@@ -18,6 +18,7 @@ async function login(password) {
 async function become(role) {
 	await login(started.match(`  ${role} +(\\w+)`)[1]);
 	await sees(page, '#account', role);
+	assert.equal(await page.textContent('#toast'), '', 'the advice to log in is gone');
 }
 
 async function viewer() {

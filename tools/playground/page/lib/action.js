@@ -1,7 +1,7 @@
-// Gives feedback for a click: marks the button as busy at once, and later shows a message with the result.
+// Gives feedback for a click: marks the button as busy at once, and later shows a message and scrolls to the result.
 import { show } from './dom.js';
 import { capital } from './format.js';
-import { hurry } from './screen.js';
+import { hurry, inView } from './screen.js';
 
 let timer = 0;
 
@@ -12,21 +12,30 @@ function toast(text, tone) {
 	timer = setTimeout(() => show(document, '#toast', ''), tone === 'bad' ? 10000 : 3000);
 }
 
-/** Runs `work` unless the button is busy, and shows its message or error. @param {HTMLElement} button @param {() => Promise<string|void>} work */
-export async function act(button, work) {
+/** Scrolls just far enough to show the element, unless the visitor has left its panel. The timer lets a frame that hurry() has
+ * asked for come first. @param {Element} element */
+export function reveal(element) {
+	setTimeout(() => inView(element) && element.scrollIntoView({ block: 'nearest' }));
+}
+
+/** Runs `work` unless the button is busy, and shows its message or error in place of the last action's.
+ * @param {HTMLElement} button @param {() => Promise<string|void>} work @param {Element} [result] Where its success shows. */
+export async function act(button, work, result) {
 	if (button.ariaBusy === 'true') return;
 	button.ariaBusy = 'true';
+	show(document, '#toast', '');
 	try {
 		const message = await work();
 		if (message) toast(message, 'good');
+		hurry();
+		if (result) reveal(result);
 	} catch (error) {
 		toast(/** @type {Error} */ (error).message, 'bad');
 	}
 	button.ariaBusy = null;
-	hurry();
 }
 
-/** Makes `work` the button's only action. @param {HTMLElement} button @param {() => Promise<string|void>} work */
-export function onClick(button, work) {
-	button.onclick = () => act(button, work);
+/** Makes `work` the button's only action. @param {HTMLElement} button @param {() => Promise<string|void>} work @param {Element} [result] */
+export function onClick(button, work, result) {
+	button.onclick = () => act(button, work, result);
 }

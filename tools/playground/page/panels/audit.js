@@ -1,5 +1,6 @@
 // Shows the newest entries of the audit log. Each is shown as a sentence, and a click on it reveals its JSON.
 /** @import { Line } from '../lib/types.js' */
+import { reveal } from '../lib/action.js';
 import { auditWords, exited } from '../lib/audit-words.js';
 import { find, list, make, show, tinted } from '../lib/dom.js';
 import { capital, clock, number } from '../lib/format.js';
@@ -35,8 +36,12 @@ function row(line) {
 			make('time', {}, clock(line.ts)),
 			make('b', { 'data-tone': exited(line) ? undefined : TONES[line.event] }, line.event),
 			make('span', {}, `hash ${line.h.slice(0, 8)}`)));
-	summary.onclick = () => hold(true); // New entries would push this one away.
-	return make('li', {}, make('details', {}, summary, make('pre', {}, indented(line.text))));
+	const entry = make('li', {}, make('details', {}, summary, make('pre', {}, indented(line.text))));
+	summary.onclick = () => {
+		hold(true); // New entries would push this one away.
+		reveal(entry);
+	};
+	return entry;
 }
 
 function render() {

@@ -118,6 +118,6 @@ document.addEventListener('visibilitychange', follow);
 form.onsubmit = (event) => {
 	event.preventDefault();
 	const plan = Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, name === 'type' ? value : Number(value)]));
-	act(start, () => post('benchmark/start', plan).then(refresh));
+	act(start, () => post('benchmark/start', plan).then(refresh), find(panel, '.rates'));
 };
-onClick(stop, () => post('benchmark/stop').then(refresh));
+onClick(stop, () => post('benchmark/stop').then(refresh).then(() => 'Stopped the benchmark.'));

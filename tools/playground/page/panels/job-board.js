@@ -23,13 +23,16 @@ const RUN_TONES = { s: 'good', f: 'bad' };
 
 const panel = find(document, '#jobs');
 const unwatched = find(panel, 'input');
+const board = find(panel, '.board');
 const healthyNodes = () => cluster?.nodes.filter(healthy).map((node) => node.id) ?? [];
 
 /** @param {number|undefined} node @param {string} what The words that follow "Node N" in the terminal. @param {object} [members]
  * @param {import('./shell.js').Harmless} [harmless] */
 async function start(node, what, members, harmless) {
-	log(panel, { ...await post('locks/take', { ...JOB, ...members }, node), notice: `Node ${node} ${what}.` }, node, harmless);
+	const notice = `Node ${node} ${what}.`;
+	log(panel, { ...await post('locks/take', { ...JOB, ...members }, node), notice }, node, harmless);
 	await refresh();
+	return notice;
 }
 
 /** Starts the job on each healthy node. Only this step passes --every, so that the cooldown does not refuse the other steps. */
@@ -37,6 +40,7 @@ async function startEverywhere() {
 	const nodes = healthyNodes();
 	if (!nodes.length) throw new Error('The job cannot start, because no node is healthy. Bring the nodes back first.');
 	await Promise.all(nodes.map((node) => start(node, 'tried to run the job', { every: COOLDOWN_SECONDS }, { 2: 'skipped' })));
+	return `One node runs the job, unless it ran in the last ${COOLDOWN_SECONDS} seconds. The others skip it.`;
 }
 
 /** Posts a cluster action for `node`, and shows the equivalent curl command in the panel's terminal.
@@ -103,14 +107,14 @@ const showJobs = drawer(panel, (/** @type {{jobs: BoardRow[], current: boolean}}
 const refresh = poll(panel, 1000, async () => showJobs(await get('/_playground/jobs')));
 
 unwatched.onchange = refresh;
-onClick(find(panel, '.everywhere'), startEverywhere);
-onClick(find(panel, '.fail'), () => start(cluster?.node_id, 'began a run that fails', { exit: 3 }));
-onClick(find(panel, '.ack'), acknowledge);
-onClick(find(panel, '.succeed'), () => start(cluster?.node_id, 'began a run that succeeds'));
+onClick(find(panel, '.everywhere'), startEverywhere, board);
+onClick(find(panel, '.fail'), () => start(cluster?.node_id, 'began a run that fails', { exit: 3 }), board);
+onClick(find(panel, '.ack'), acknowledge, board);
+onClick(find(panel, '.succeed'), () => start(cluster?.node_id, 'began a run that succeeds'), board);
 
 on('status', drawer(panel, ({ nodes }) => {
 	const down = nodes.find((node) => node.state !== 'running' && node.state !== 'starting');
 	show(panel, '.crash', down ? `Bring node ${down.id} back` : 'Run it and kill its node');
 	find(panel, '.crash').classList.toggle('danger', !down);
-	onClick(find(panel, '.crash'), down ? () => order('restart', down.id, {}) : crash);
+	onClick(find(panel, '.crash'), down ? () => order('restart', down.id, {}) : crash, board);
 }));

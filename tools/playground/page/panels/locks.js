@@ -1,6 +1,7 @@
 // Shows the current locks with their holders and waiters, and the buttons that take, explain, freeze and break a lock.
 /** @import { ApiError } from '../lib/api.js' */
-import { act, onClick } from '../lib/action.js';
+/** @import { Job } from './shell.js' */
+import { act, onClick, reveal } from '../lib/action.js';
 import { get, poll, post } from '../lib/api.js';
 import { find, list, show, stamp, tinted } from '../lib/dom.js';
 import { capital, number } from '../lib/format.js';
@@ -34,16 +35,18 @@ const form = find(panel, 'form');
 const nameField = find(form, 'input[name=lock]');
 const secondsField = find(form, 'input[name=seconds]');
 const kindField = find(form, 'select');
+const held = find(panel, '.held');
+const shell = find(panel, '#shell');
 
 /** Throws a request's error. If the lock's name is invalid, only the error's advice is kept. @param {ApiError} error @returns {never} */
 function adviseOnName(error) {
 	throw error.status === 400 && error.field === 'name' ? new Error(`That is not a valid lock name. ${capital(error.message.split('; ')[1])}.`) : error;
 }
 
-/** @param {string} action @param {object} body @param {number} [node] */
-async function change(action, body, node = cluster?.node_id) {
+/** @param {string} action @param {object} body @param {number} [node] @param {(job: Job) => void} [onEnd] */
+async function change(action, body, node = cluster?.node_id, onEnd) {
 	const answer = await post(`locks/${action}`, body, node).catch(adviseOnName);
-	log(panel, answer, node);
+	log(panel, answer, node).then(onEnd);
 	await refresh();
 	return answer.notice;
 }
@@ -72,11 +75,26 @@ async function showMount() {
 	entered = node;
 }
 
-/** Two nodes take one lock each, and then ask for the other's. */
+/** Two nodes take one lock each, and then ask for the other's. The text beside the button says how that ends. */
 async function deadlock() {
 	const nodes = cluster?.nodes.filter(healthy) ?? [];
-	await Promise.all([['left', 'right'], ['right', 'left']].map(([name, then], index) => change('take', { name, then, seconds: 3 }, nodes[index]?.id)));
-	return 'In 2 seconds each job asks for the other’s lock. Lokt refuses one of them, so the other can finish.';
+	if (nodes.length < 2) throw new Error('A deadlock needs two healthy nodes. Bring a node back first.');
+	const sides = ['left', 'right'].map((name, index) => ({ name, id: nodes[index].id }));
+	let text = `Node ${sides[0].id} takes the lock “left”, and node ${sides[1].id} takes “right”. After 2 seconds, each asks for the other’s lock…`;
+	let unrefused = 0;
+	await Promise.all(sides.map((own, index) => {
+		const other = sides[1 - index];
+		return change('take', { name: own.name, then: other.name, seconds: 3 }, own.id, ({ output }) => {
+			if (output?.includes('would deadlock')) {
+				text = `Node ${other.id} held “${other.name}” and waited for node ${own.id}, which held “${own.name}” and waited for node ${other.id}. `
+					+ `Lokt refused node ${own.id}, so its job exited with 2, and node ${other.id} got both locks.`;
+			} else if (++unrefused === sides.length) {
+				text = 'Both jobs ended without a deadlock, because they never waited for each other.';
+			}
+			show(panel, '.outcome', text);
+		});
+	}));
+	show(panel, '.outcome', text);
 }
 
 /** A host, as its node. @param {string} host @param {string} [prefix] */
@@ -104,7 +122,7 @@ function showLock(row, { name, holders, waiters, freeze: frozen, cooldown }) {
 	show(row, '.toggle', frozen ? 'Unfreeze' : 'Freeze');
 	onClick(find(row, '.toggle'), () => (frozen ? change('thaw', { name: frozen.name }) : freeze(name)));
 	find(row, 'button.why').disabled = name === '@all';
-	onClick(find(row, '.why'), () => why(name));
+	onClick(find(row, '.why'), () => why(name), shell);
 	find(row, 'button.break').disabled = !holders.length;
 	onClick(find(row, '.break'), () => change('break', { name, token: holders[0].token }));
 }
@@ -128,14 +146,15 @@ form.onsubmit = (event) => {
 	event.preventDefault();
 	const button = /** @type {HTMLButtonElement} */ (event.submitter);
 	const body = { name: nameField.value, seconds: secondsField.valueAsNumber, ...KINDS[kindField.value][1](nameField.value) };
-	act(button, () => change('take', body, Number(button.value)));
+	act(button, () => change('take', body, Number(button.value)), held);
 };
 const showKind = () => show(form, '.hint', KINDS[kindField.value][0]);
 kindField.onchange = showKind;
 showKind();
-onClick(find(form, '.freeze'), async () => (form.reportValidity() ? freeze(nameField.value) : undefined));
-onClick(find(form, '.why'), async () => (form.reportValidity() ? why(nameField.value) : undefined));
-onClick(find(panel, '.deadlock'), deadlock);
+find(form, '.freeze').onclick = () => form.reportValidity() && act(find(form, '.freeze'), () => freeze(nameField.value), held);
+find(form, '.why').onclick = () => form.reportValidity() && act(find(form, '.why'), () => why(nameField.value), shell);
+onClick(find(panel, '.deadlock'), deadlock, find(panel, '.outcome'));
+find(panel, 'input[name=files]').onchange = () => reveal(shell);
 
 on('status', drawer(panel, ({ nodes }) => {
 	for (const node of nodes) find(form, `button[value="${node.id}"]`).disabled = node.state !== 'running';

@@ -96,6 +96,8 @@ const refresh = poll(panel, () => (shown?.state === 'painting' ? 250 : 1500), as
 
 byNode.onchange = () => tiles.forEach(paint);
 onClick(find(panel, '.paint'), async () => {
-	await (shown?.state === 'painting' ? post('mosaic/stop') : post('mosaic/start', SIZE));
+	const stopping = shown?.state === 'painting';
+	const { message } = await (stopping ? post('mosaic/stop') : post('mosaic/start', SIZE));
 	await refresh();
-});
+	return stopping ? message : '';
+}, find(panel, '.result'));

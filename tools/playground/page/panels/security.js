@@ -1,6 +1,6 @@
 // Draws the security panel. It shows each protection, such as the rate limit, with its counters and a test, and lists what
 // each login role may do.
-import { onClick } from '../lib/action.js';
+import { onClick, reveal } from '../lib/action.js';
 import { get, poll, post, request } from '../lib/api.js';
 import { find, make, show } from '../lib/dom.js';
 import { capital, count, duration, number } from '../lib/format.js';
@@ -94,7 +94,7 @@ function onTest(card, run) {
 	onClick(find(card, 'button'), async () => {
 		show(card, '.hint', await run(), 'warn');
 		await refresh();
-	});
+	}, card);
 }
 
 /** @param {string} noun @param {{address: string, sent: number, allowed: number, limited: number, denied: number, took_ms: number}} trial
@@ -119,4 +119,5 @@ toggle.onclick = () => {
 	editor.hidden = !editor.hidden;
 	toggle.ariaExpanded = String(!editor.hidden);
 	toggle.textContent = editor.hidden ? 'View rules' : 'Hide rules';
+	if (!editor.hidden) reveal(find(editor, 'form'));
 };

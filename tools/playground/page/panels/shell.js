@@ -39,15 +39,16 @@ function showResult(entry, { output = '', exit = 0 }, harmless) {
 }
 
 /** Polls a job and shows its result in the terminal's `entry`, until the job ends or the entry is removed.
- * @param {HTMLElement} entry @param {Job} job @param {number|undefined} node @param {Harmless} harmless */
-function follow(entry, job, node, harmless) {
+ * @param {HTMLElement} entry @param {Job} job @param {number|undefined} node @param {Harmless} harmless @param {(job: Job) => void} onEnd */
+function follow(entry, job, node, harmless, onEnd) {
 	showResult(entry, job, harmless);
 	if (job.exit === null) setTimeout(ask, FOLLOW_MS);
+	else onEnd(job);
 
 	async function ask() {
 		if (!entry.isConnected) return;
 		try {
-			follow(entry, inView(entry) ? await request('GET', `/_playground/locks/jobs/${job.job}`, { node }) : job, node, harmless);
+			follow(entry, inView(entry) ? await request('GET', `/_playground/locks/jobs/${job.job}`, { node }) : job, node, harmless, onEnd);
 		} catch (error) {
 			const gone = /** @type {any} */ (error).status === 404;
 			show(entry, '.badge', gone ? 'ended' : 'no answer', '');
@@ -63,7 +64,8 @@ function withFiles({ files }) {
 }
 
 /** Adds an entry to the panel's terminal for a command that a node has run or started.
- * @param {HTMLElement} panel @param {Job} job @param {number} [node] @param {Harmless} [harmless] */
+ * @param {HTMLElement} panel @param {Job} job @param {number} [node] @param {Harmless} [harmless]
+ * @returns {Promise<Job>} The ended job. It never comes if the job's node or its entry is lost. */
 export function log(panel, job, node, harmless = {}) {
 	const shell = find(panel, '.terminal ol');
 	const entry = make('li', { 'data-node': node },
@@ -73,7 +75,7 @@ export function log(panel, job, node, harmless = {}) {
 	shell.prepend(entry);
 	shell.children[KEPT]?.remove();
 	shell.scrollTop = 0;
-	follow(entry, job, node, harmless);
+	return new Promise((resolve) => follow(entry, job, node, harmless, resolve));
 }
 
 // Browsers offer the clipboard only on localhost or with TLS. Elsewhere the style sheet still selects a command that is clicked.
