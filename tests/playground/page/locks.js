@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { rm, writeFile } from 'node:fs/promises';
+import { open, rm, writeFile } from 'node:fs/promises';
 import { click, sees, shoot, shootWidths } from './browser.js';
 
 const row = (name) => `#locks li[data-key="${name}"]`;
@@ -54,10 +54,15 @@ async function files(page) {
 	await click(page, 'Break', row('plain'));
 	await free(page, 'plain');
 	await sees(page, '#shell [data-node="1"]:has(samp:visible)', /exit 137.*guard plain.*the hold is lost/);
-	await sees(page, '#shell [data-node="1"] .if-lost:visible', 'keeps running');
+	await sees(page, '#shell [data-node="1"]:has(.if-lost:visible)', /its command was killed\s*It was lokt that killed the job.*would keep running/);
 	await shootWidths(page, 'locks');
 	await paste(`${cd} && ( sleep 0.1; exit ) 9>locks/normal`);
 	await sees(page, '#audit li:not(:has([data-tone]))', /released the lock normal.*(auto-prune|release)/);
+	const removed = await open(`${process.env.MOUNT}/files/removed`, 'w');
+	await rm(`${process.env.MOUNT}/files/removed`);
+	await removed.write('text');
+	await sees(page, '#audit li', 'Node 0 wrote to a file that has since been removed');
+	await removed.close();
 	await paste(`${cd} && : >files/dated && touch -d @1700000000.123456789 files/dated`);
 	await page.click('#audit li:has-text("1700000000123456789") summary');
 	await sees(page, '#audit pre:visible', '1700000000123456789');

@@ -1,5 +1,6 @@
 // Logs in with each role, and operates each protection in the security panel. The playground runs with --auth.
 import assert from 'node:assert/strict';
+import { execSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { browser, errors, exceeds, sees, shoot, urls } from './browser.js';
 
@@ -23,6 +24,7 @@ async function become(role) {
 
 async function viewer() {
 	await sees(page, '#login', 'needs a login');
+	assert.match(await page.innerText('#login .hint'), /directory as DIR:\s*lokt demo playground passwords --dir DIR$/);
 	await page.selectOption('#login select', 'viewer');
 	await login('wrong');
 	await sees(page, '#login .error', 'password is wrong');
@@ -101,6 +103,12 @@ async function failover() {
 	await sees(page, '#login', 'needs a login');
 }
 
+/** The dialog's command makes new passwords, in whichever directory it is pasted. */
+async function passwords() {
+	await page.waitForSelector('#login .unknown', { state: 'hidden' });
+	assert.match(execSync(await page.textContent('#login code'), { cwd: '/', encoding: 'utf8' }), / {2}admin +\w+/);
+}
+
 try {
 	await page.goto(urls[0]);
 	await viewer();
@@ -110,6 +118,7 @@ try {
 	await circuit(admin);
 	await shoot(page, 'security');
 	await failover();
+	await passwords();
 	assert.deepEqual(errors, []);
 } catch (error) {
 	console.log(errors, (await page.innerText('body')).replaceAll(/\s+/g, ' '));

@@ -14,7 +14,9 @@ const FILE_VERBS = { create: 'created', write: 'wrote to', remove: 'removed', re
 export const exited = ({ event, reason }) => event === 'auto-prune' && (reason === 'exited' || reason === 'unknown');
 
 /** @param {Line} line @param {string} node */
-function fileWords({ event, path = '' }, node) {
+function fileWords({ event, path }, node) {
+	// A write is logged up to a second late, and a file has no path once it is removed.
+	if (!path) return `${node} ${FILE_VERBS[event]} a file that has since been removed`;
 	// The leader usually writes the item changes of all nodes, so `node` may not be the one that got the user's request.
 	if (path.startsWith('files/items/') && event === 'write') return `Item changes were saved (${node} wrote them for the cluster)`;
 	if (path.startsWith('files/items/')) return `${node} ${FILE_VERBS[event]} a file of the item database`;

@@ -4,6 +4,7 @@ import { get, poll, post } from '../lib/api.js';
 import { find, make, show } from '../lib/dom.js';
 import { capital } from '../lib/format.js';
 import { on } from '../lib/live.js';
+import { passwordsCommand } from './shell.js';
 
 /** What each role may do beyond the one before. */
 export const ROLES = {
@@ -22,7 +23,8 @@ const dialog = /** @type {HTMLDialogElement} */ (make('dialog', { id: 'login', '
 	make('label', {}, 'Role', make('select', { name: 'role', autocomplete: 'username' },
 		...Object.keys(ROLES).map((role) => make('option', { value: role }, capital(role))))),
 	make('label', {}, 'Password', make('input', { type: 'password', autocomplete: 'current-password', required: '' })),
-	make('p', { class: 'hint' }, 'The passwords were printed in the terminal when the playground first started. To get new ones, run ', make('code', {}, 'lokt demo playground passwords'), '.'),
+	make('p', { class: 'hint' }, 'The passwords were printed in the terminal when the playground first started. To get new ones, run this there',
+		make('span', { class: 'unknown' }, ', with the playground’s directory as DIR'), ':', make('code', {}, 'lokt demo playground passwords --dir DIR')),
 	make('p', { class: 'error', role: 'alert' }),
 	make('footer', { class: 'row' },
 		make('button', { class: 'primary' }, 'Log in'),
@@ -36,21 +38,30 @@ document.body.append(dialog);
 /** Wraps text that is hidden on narrow screens. @param {string} text */
 const wide = (text) => make('span', { class: 'wide' }, text);
 
+/** Fills in the playground's directory, from the path of a mount. A visitor who needs a login cannot learn that path. */
+async function showDirectory() {
+	const { command } = await get('/_playground/locks/why?name=deploy');
+	show(dialog, 'code', passwordsCommand(command));
+	find(dialog, '.unknown').hidden = true;
+}
+
 /** Opens the dialog. @param {string} [role] */
 export function askLogin(role = 'admin') {
 	if (dialog.open) return;
 	find(dialog, 'select').value = role;
 	show(dialog, '.error', '');
 	dialog.showModal();
+	if (session?.role !== 'none') showDirectory().catch(() => {}); // The command with DIR stays.
 }
 
 const refresh = poll(dialog, () => (session && session.role !== 'none' ? 3000 : 1000), async () => {
 	const next = await get('/_playground/security/session');
 	const outside = next.role === 'none';
 	if (outside && !next.ready) return;
-	if (outside && session?.role !== 'none') askLogin('operator');
-	if (!outside && session?.role === 'none') dialog.close();
+	const wasOutside = session?.role === 'none';
 	session = next;
+	if (outside && !wasOutside) askLogin('operator');
+	if (!outside && wasOutside) dialog.close();
 	logout.hidden = !next.logged_in;
 	document.body.classList.toggle('outside', outside);
 	if (next.logged_in) show(document, '#account', [capital(next.role), wide(' · Switch or log out')]);

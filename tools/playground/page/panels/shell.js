@@ -13,12 +13,16 @@ import { inView } from '../lib/screen.js';
 
 const KEPT = 8;
 const FOLLOW_MS = 1000;
+const IF_LOST = 'It was lokt that killed the job. With files alone, the job would keep running without its lock.';
 
 /** Matches the variables in front of a command, or the directory of lokt. */
 const LONG_PART = /(^LOKT_MOUNT=.*? LOKT_OWNER=\S+(?= )|\/[^\s']*(?=\/lokt )|(?<=')\/[^']*(?=\/lokt' ))/;
 
 /** Returns the LOKT_MOUNT of a command, still shell-quoted. @param {string} command */
 export const mountOf = (command) => command.match(/^LOKT_MOUNT=(.*?) LOKT_OWNER=/s)?.[1];
+
+/** Returns the command that makes new passwords for the playground in which a `lokt why` command ran. @param {string} why */
+export const passwordsCommand = (why) => why.replace(/^LOKT_MOUNT=(.*?)\/node\d\/mount('?) LOKT_OWNER=\S+ (.*) why \S+$/s, '$3 demo playground passwords --dir $1$2');
 
 /** Returns a command whose long parts are clipped by style.css. A copy has the whole text. @param {string} command */
 function clipped(command) {
@@ -57,12 +61,6 @@ function follow(entry, job, node, harmless, onEnd) {
 	}
 }
 
-/** Returns the command that does the job's work with files alone, and its remarks. @param {Job} job */
-function withFiles({ files }) {
-	if (!files) return [make('small', {}, 'This needs the lokt command.')];
-	return [make('code', {}, files), make('small', { class: 'if-lost' }, 'Without lokt, the job keeps running after it loses the lock.')];
-}
-
 /** Adds an entry to the panel's terminal for a command that a node has run or started.
  * @param {HTMLElement} panel @param {Job} job @param {number} [node] @param {Harmless} [harmless]
  * @returns {Promise<Job>} The ended job. It never comes if the job's node or its entry is lost. */
@@ -70,8 +68,9 @@ export function log(panel, job, node, harmless = {}) {
 	const shell = find(panel, '.terminal ol');
 	const entry = make('li', { 'data-node': node },
 		make('div', { class: 'row' }, make('span', { class: 'grow' }, job.notice), make('span', { class: 'badge' })),
-		make('div', { class: 'files' }, ...withFiles(job)),
-		make('div', { class: 'ran' }, clipped(job.command), make('samp', {})));
+		make('div', { class: 'files' }, job.files ? make('code', {}, job.files) : make('small', {}, 'This needs the lokt command.')),
+		make('div', { class: 'ran' }, clipped(job.command), make('samp', {})),
+		job.files ? make('small', { class: 'files if-lost' }, IF_LOST) : '');
 	shell.prepend(entry);
 	shell.children[KEPT]?.remove();
 	shell.scrollTop = 0;
