@@ -1,7 +1,7 @@
 # Each manual page, with its source. Without lowdown none is built.
 sources = {'lokt-guide.7': 'README.md'}
-foreach page : ['lokt.1', 'lokt.5', 'lokt-formats.5', 'lokt-cluster.7', 'lokt-containers.7', 'lokt-guard.7',
-  'lokt-jobs.7', 'lokt-problems.7', 'lokt-upgrading.7', 'loktfs.8']
+foreach page : ['lokt.1', 'lokt.5', 'lokt-formats.5', 'lokt-cluster.7', 'lokt-containers.7', 'lokt-cron.7',
+  'lokt-guard.7', 'lokt-jobs.7', 'lokt-problems.7', 'lokt-upgrading.7', 'loktfs.8']
   sources += {page: page + '.md'}
 endforeach
 

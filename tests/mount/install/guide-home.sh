@@ -24,9 +24,9 @@ bashrc() {
 # uninstall PAGE HEADING: follows that section's link about the conversion, and runs the first command that it finds there.
 uninstall() {
 	local anchor command
-	anchor=$(sed -n "/^#* $2\$/,/--remove/p" "$lib_tree/$1" | grep -oP '\[[^]]*undo[^]]*\]\(\S*lokt-jobs.7.md#\K[^)]+') ||
+	anchor=$(sed -n "/^#* $2\$/,/--remove/p" "$lib_tree/$1" | grep -oP '\[[^]]*undo[^]]*\]\(\S*lokt-cron.7.md#\K[^)]+') ||
 		fail "$1 has no link about undoing the conversion"
-	command=$(sed -n "/^#* ${anchor//-/ }\$/I,\$p" "$lib_tree/tools/docs/lokt-jobs.7.md" | grep -m 1 -A 1 '^```sh' | tail -n 1)
+	command=$(sed -n "/^#* ${anchor//-/ }\$/I,\$p" "$lib_tree/tools/docs/lokt-cron.7.md" | grep -m 1 -A 1 '^```sh' | tail -n 1)
 	printf '%s\n' "LOKT_MOUNT=$M" '@daily true' >original
 	~/.local/bin/lokt cron original >~/.crontab 2>said
 	check "the conversion" grep -q ' guard ' ~/.crontab

@@ -18,7 +18,7 @@ package_build
 check "it can be unpacked" dpkg-deb -R "$package" "$T/root"
 usr=$T/root/usr
 same "its programs" "lokt lokt-playground loktfs" "$(cd "$usr" && echo bin/* sbin/* | sed 's,s*bin/,,g')"
-for file in lib/systemd/system/loktfs@.service share/man/man{1/lokt.1,5/lokt{,-formats}.5,7/lokt-{cluster,guard}.7,8/loktfs.8}.gz \
+for file in lib/systemd/system/loktfs@.service share/man/man{1/lokt.1,5/lokt{,-formats}.5,7/lokt-{cluster,cron,guard}.7,8/loktfs.8}.gz \
 	share/bash-completion/completions/lokt share/doc/lokt/examples/{cron.sh,alerts.yml,kubernetes/node.yaml} share/doc/loktfs/copyright; do
 	check "it has $file" test -s "$usr/$file"
 done

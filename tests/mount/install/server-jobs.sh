@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: once extra
-# On a booted system, root follows "A SERVER'S JOBS" in lokt-jobs(7). Real cron runs the jobs of two users, one of them fails and
-# is explained, and --undo restores each byte. An existing timer gets the page's drop-in.
+# On a booted system, root follows "A SERVER'S JOBS" in lokt-cron(7). Real cron runs the jobs of two users, one of them fails and
+# is explained, and --undo restores each byte. An existing timer gets the drop-in of lokt-jobs(7).
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guest-lib.sh" || exit 1
 
@@ -23,7 +23,7 @@ types() {
 
 # taught TEXT [FILE]: types the page's block with this text.
 taught() {
-	types "$("$MANUAL" block lokt-jobs.7 "$1" | sed "s,/etc/cron.d/NAME,${2:-/etc/cron.d/shop},")"
+	types "$("$MANUAL" block lokt-cron.7 "$1" | sed "s,/etc/cron.d/NAME,${2:-/etc/cron.d/shop},")"
 }
 
 # Cron starts jobs only at a full minute.
@@ -35,7 +35,7 @@ check "a mount for root alone" types 'mkdir -p /mnt/lokt && loktfs -o lease_ttl=
 told "serves you"
 check "the preview" taught 'system /etc'
 told "converted 0 lines"
-types "$("$MANUAL" block lokt-jobs.7 d=DIR | sed s,DIR,/mnt/lokt,)" || fail "no mount for all users: $(<said)"
+types "$("$MANUAL" block lokt-cron.7 d=DIR | sed s,DIR,/mnt/lokt,)" || fail "no mount for all users: $(<said)"
 told "serves all users"
 check "the lease and the options are kept" types 'lokt unlock kept && lokt lock kept --json | grep 420000 && lokt unlock kept'
 
@@ -61,7 +61,7 @@ types "lokt why $bad"
 told "sudo -u bob lokt why $bad"
 
 # A user without a login shell, such as www-data, reruns the job.
-rerun=$("$MANUAL" code lokt-jobs.7 | sed -n 's/^sudo -u USER //p')
+rerun=$("$MANUAL" code lokt-cron.7 | sed -n 's/^sudo -u USER //p')
 check "a rerun" inside runuser -u ada -- env SHELL=/usr/sbin/nologin sh -c "${rerun:?} $(grep -o "/[^ ]*lokt guard $good.*" "$G/etc/cron.d/shop")"
 
 check "--undo" taught '--system --undo'

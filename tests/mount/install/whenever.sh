@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # suites: once extra
-# The real whenever writes the crontab from the recipe of lokt-jobs(7), in two releases of a project. The job follows the deploy,
+# The real whenever writes the crontab from the recipe of lokt-cron(7), in two releases of a project. The job follows the deploy,
 # and keeps its lock and its watch. Root's test runs the job as an ordinary user.
 # shellcheck disable=SC2016 # other shells expand these
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
@@ -11,7 +11,7 @@ export GEM_PATH=$UNPACKED/usr/share/rubygems-integration/all: # the gems that to
 user=()
 ! is_root || { others_ready && user=(as "$ada"); }
 mkdir -p bin && mkdir -m 777 work && cp "$LOKT" "$lib_tree/tests/harness/crontab" bin
-schedule=$("$MANUAL" block lokt-jobs.7 job_type) || fail "lokt-jobs(7) has no recipe for whenever"
+schedule=$("$MANUAL" block lokt-cron.7 job_type) || fail "lokt-cron(7) has no recipe for whenever"
 lokt_start "$(for_others)"
 
 # deploy RELEASE [EDIT]: makes a release with the page's schedule.rb, and runs whenever in it, as Capistrano does.

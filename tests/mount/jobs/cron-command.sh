@@ -23,13 +23,24 @@ becomes() {
 	same "$1" "$2" "$(sed -E "s,$T/bin/lokt (guard \S+)-[0-9a-f]{6} --try --close,\1,; s/--overdue-after //" <<<"$new")"
 }
 
+# sections_exist: the notes cite a section, and each is in the page that they name. lokt-jobs(7) must name the sections of
+# lokt-cron(7) too, because the notes of 0.11.0 send their readers there.
+sections_exist() {
+	local page section
+	sed -n 's/.* see "\(.*\)" in \(lokt-[a-z]*\)(7)$/\2.7 \1/p' said >cited
+	check "a section in: $(<said)" test -s cited
+	while read -r page section; do
+		check "the section $section" "$MANUAL" text "$page" "$section"
+		check "the way to $section" grep -qF "$section" "$lib_tree/tools/docs/lokt-jobs.7.md"
+	done <cited
+}
+
 # stays NOTE LINE…: the last line stays, and its note has this text.
 stays() {
 	convert "${@:2}"
 	same "a line that must stay" "${*: -1}" "$new"
 	check "the note for $new: $(<said)" grep -q "line $(($# + 2)) is unchanged: .*$1" said
-	section=$(sed -n 's/.*; see "\(.*\)" in lokt-jobs(7)$/\1/p' said | tail -n 1)
-	[ -z "$section" ] || check "the section $section" "$MANUAL" text lokt-jobs.7 "$section"
+	! grep -q '; see "' said || sections_exist
 }
 
 names() {
@@ -211,7 +222,7 @@ for word in cd source export A=/b; do
 	PATH=$T/bin code 127 guard x --mount "$M" -- "$word" a
 	told "-c 'THE WHOLE LINE'; "
 done
-check "the section that it names" "$MANUAL" text lokt-jobs.7 "$(sed -n 's/.*see "\(.*\)" in lokt-jobs(7)$/\1/p' said)"
+sections_exist
 advice=$(grep -oP "for a pipe use: .* \K-- .*'THE WHOLE LINE'" said) || fail "no advice for a pipe: $(<said)"
 eval "code 1 guard x --mount '$M' ${advice/THE WHOLE LINE/cd . \&\& false | gzip >dump.gz}"
 code 126 guard x --mount "$M" -- . ./env

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # suites: once
-# Follows each step of "LINES WITH A NOTE" in lokt-jobs(7), on one host and on a cluster. The job must do what it did before,
+# Follows each step of "LINES WITH A NOTE" in lokt-cron(7), on one host and on a cluster. The job must do what it did before,
 # and its failure must show.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
@@ -18,8 +18,8 @@ while [ -e slow ]; do sleep 0.05; done
 exit "$STATUS"
 END
 for job in {queue,import,fetch,send,dump,stop,save,start}.sh root; do ln -s job "srv/$job"; done
-"$MANUAL" code lokt-jobs.7 'LINES WITH A NOTE' | sed "s,/srv/,$T/srv/,g" >section
-"$MANUAL" block lokt-jobs.7 PGPASSWORD | sed "s,/srv/,$T/srv/,g" | install -m 700 /dev/stdin srv/script
+"$MANUAL" code lokt-cron.7 'LINES WITH A NOTE' | sed "s,/srv/,$T/srv/,g" >section
+"$MANUAL" block lokt-cron.7 PGPASSWORD | sed "s,/srv/,$T/srv/,g" | install -m 700 /dev/stdin srv/script
 printf '%s\n' '#!/bin/sh' "job 'a&b#c' $(printf 'x%.0s' {1..950})" | install -m 700 /dev/stdin srv/long
 
 # convert LINE…: prints the last line after lokt cron. The notes are in $T/said.

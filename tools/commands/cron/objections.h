@@ -6,7 +6,8 @@
 
 /* Suffixes for notes. A note gives a step only if that step is always safe, and otherwise names the section with its conditions. */
 #define SEE_JOBS(section) "; see \"" section "\" in lokt-jobs(7)"
-#define SEE_NOTES SEE_JOBS("LINES WITH A NOTE")
+#define SEE_CRON(section) "; see \"" section "\" in lokt-cron(7)"
+#define SEE_NOTES SEE_CRON("LINES WITH A NOTE")
 
 struct cron_line;
 struct guarded_command;

@@ -64,11 +64,11 @@ static void job_review(const struct watched_line *job, size_t count)
 		return;
 	if (job->time_ms <= (uint64_t)gaps.longest * MINUTE_MS)
 		say("line %zu can become overdue between two scheduled runs: "
-		    "its schedule needs --overdue-after %s" SEE_JOBS("A WHOLE CRONTAB"),
+		    "its schedule needs --overdue-after %s" SEE_CRON("A WHOLE CRONTAB"),
 			job->number, fitting);
 	else if (job->time_ms > 4 * time_parse(fitting))
 		say("line %zu would take too long to become overdue: "
-		    "its schedule needs only --overdue-after %s" SEE_JOBS("A WHOLE CRONTAB"),
+		    "its schedule needs only --overdue-after %s" SEE_CRON("A WHOLE CRONTAB"),
 			job->number, fitting);
 }
 

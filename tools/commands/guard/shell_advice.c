@@ -84,7 +84,7 @@ static const char *builtin_advise(void)
 	return str(
 		"; it needs a shell, so give guard the whole line with -c instead of --: %s -c 'THE WHOLE LINE'; "
 		"-c hides failures in a pipe, so for a pipe use: %s -- bash -o pipefail -c 'THE WHOLE LINE'; "
-		"for a ';' or a secret, see \"LINES WITH A NOTE\" in lokt-jobs(7)",
+		"for a ';' or a secret, see \"LINES WITH A NOTE\" in lokt-cron(7)",
 		head_text(), head_text());
 }
 
