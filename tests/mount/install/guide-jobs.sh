@@ -13,6 +13,8 @@ for program in srv/{backup,dump,photos,rotate,invoices}.sh home/.local/bin/curl;
 done
 printf '#!/bin/sh\necho "${LOKT_MOUNT##*/}"\n' | install /dev/stdin home/.local/bin/hostname
 
+ping='/lokt jobs --trouble.*monitor'
+
 # cron PATTERN STATUS [EDIT]: starts the page's line that matches, whose job exits with STATUS. Prints what has run.
 cron() {
 	local line
@@ -21,6 +23,15 @@ cron() {
 	rm -f work/ran
 	"${user[@]}" env -C work HOME="$T/home" PATH="$T/home/.local/bin:$PATH" STATUS="$2" sh -c "$line" >said 2>&1
 	cat work/ran 2>/dev/null
+}
+
+# no_mail WHEN: neither of the two lines that ping prints anything, since cron would mail that every ten minutes.
+no_mail() {
+	local line
+	for line in "$ping" 'last mirror.*monitor'; do
+		cron "$line" 0 >/dev/null
+		same "what $line prints $1" "" "$(<said)"
+	done
 }
 
 # published: starts the line of the web page. Prints the files in its folder, and the page's headline.
@@ -37,9 +48,10 @@ watch_of() {
 # recipes FIRST SECOND: the starts take turns on these hosts.
 recipes() {
 	on "$1"
-	same "a ping without a watch" "" "$(cron 'trouble && curl' 0)"
+	same "a ping without a watch" "" "$(cron "$ping" 0)"
+	no_mail "without a watch"
 	same "the watched line" backup.sh "$(cron 'backup.*26h -- /srv' 0)"
-	same "a ping when all is well" curl "$(cron 'trouble && curl' 0)"
+	same "a ping when all is well" curl "$(cron "$ping" 0)"
 
 	same "the night's first start" dump.sh "$(cron dump 1)"
 	on "$2"
@@ -52,7 +64,8 @@ recipes() {
 	code 2 jobs --trouble
 	told photos
 	same "the page in trouble" "jobs.html: 1 job in trouble" "$(published)"
-	same "a ping in trouble" "" "$(cron 'trouble && curl' 0)"
+	same "a ping in trouble" "" "$(cron "$ping" 0)"
+	no_mail "in trouble"
 	same "its try after an hour" photos.sh "$(cron photos 0 's/retry 1h/retry 1ms/; s/--try/-w 1m/')"
 	same "its try after a success" "" "$(cron photos 0 's/retry 1h/retry 1ms/')"
 	code 0 jobs --trouble
@@ -69,9 +82,10 @@ recipes() {
 
 single alone "$(for_others)"
 recipes alone alone
-same "a ping for all" curl "$(cron 'trouble && curl' 0)"
+same "a ping for all" curl "$(cron "$ping" 0)"
 lokt_stop
-same "a ping without the daemon" "" "$(cron 'trouble && curl' 0)"
+same "a ping without the daemon" "" "$(cron "$ping" 0)"
+no_mail "without the daemon"
 same "the page without the daemon" "jobs.html: The mount is down or not ready" "$(published)"
 cron html 0 's/^/ulimit -c 0; ulimit -f 1; /'
 check "a page that was cut short is not published" grep -q '</html>' home/www/jobs.html

@@ -9,7 +9,7 @@
 need git gzip
 ! is_root || others_ready
 mkdir -p home/.local/bin srv && cp "$LOKT" "$lib_tree/examples/chat-alert.sh" home/.local/bin
-cat "$lib_tree"/tools/docs/{README,lokt-jobs.7}.md >"$T/guide.md"
+cat "$lib_tree"/tools/docs/{README,lokt-jobs.7,lokt-cron.7}.md >"$T/guide.md"
 
 # job PATH: a stand-in that notes its run, and then does what the file NAME.does says.
 job() {
@@ -59,7 +59,7 @@ has_waiters() {
 	[ "$(status "$1" '.waiters | length')" = "$2" ]
 }
 
-nightly='backup --try --overdue-after 26h -- lokt' weekly='guard prune' ping='trouble && curl'
+nightly='backup --try --overdue-after 26h -- lokt' weekly='guard prune' ping='trouble >/dev/null'
 
 shared_lock() {
 	does backup 'exit 1'
@@ -197,9 +197,12 @@ flaky() {
 }
 
 pool() {
-	same "a run in the pool" thumbs "$(runs "$ada" thumbs)"
+	local line="lokt guard thumbs --slots 4 --try -q -E 0 --max-time 1h --overdue-after 2h -- $T/srv/thumbs.sh"
+	install -m 666 /dev/null work/ran
+	by "$ada" "$line" >said 2>&1
+	same "a run in the pool" thumbs "$(<work/ran)"
 	does thumbs 'exec sleep 1000'
-	runs "$ada" thumbs 's/max-time 1h/max-time 100ms/' >/dev/null
+	by "$ada" "${line/max-time 1h/max-time 100ms}" >said 2>&1
 	trouble_is "a run that hangs" thumbs
 }
 
