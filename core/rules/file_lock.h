@@ -6,7 +6,10 @@
  *   converts that hold, which keeps its token.
  * - An owner's request goes before the waiters that its own hold is blocking.
  * - A request for part of a file waits only for holders, never for waiters.
- * - Once a hold is lost, writes fail on the open files through which it was taken. */
+ * - Once a hold is lost, writes fail on the open files through which it was taken.
+ *
+ * A lost hold keeps its ranges. Until they are unlocked its owner gets no new lock, unless both the lost lock and the new one
+ * cover the whole file. Any close by the owner ends a lost hold on a part of the file. */
 #ifndef CORE_FILE_LOCK_H
 #define CORE_FILE_LOCK_H
 

@@ -10,7 +10,11 @@
  *   deny                becomes the last refusal of a watched job unless a cooldown caused it, see watch.h
  *   thaw, unfreeze      give more time to the jobs that the freeze has kept from starting, see watch.h
  *   a name in declared/ creates, changes or ends the record of a declared watch, see declared_watch.h
- *   ack, job-forget     see job_command.h */
+ *   ack, job-forget     see job_command.h
+ *
+ * The records keep their own copy of `max_jobs`, as of the last applied line. An eviction therefore needs no line, and does not
+ * depend on where a batch ends. If there is no memory for a new record, the hold still ends, and its run is missing until the
+ * next replay. */
 #ifndef CORE_RULES_JOBS_H
 #define CORE_RULES_JOBS_H
 

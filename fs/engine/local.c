@@ -1,5 +1,7 @@
 /* Implements the backend of a single host. It passes each event to the engine, appends the result to the log on the
- * disk, and then replies. See backend.h. */
+ * disk, and then replies. See backend.h.
+ *
+ * If an `rm` is the first request to find the log failing, it gets EIO, but still takes effect once the log is writable. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>

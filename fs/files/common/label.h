@@ -1,5 +1,6 @@
 /* Chooses the owner label of a request for a lease. The default is the user's name, which can change while the user has a
- * lease: see system/users.h. */
+ * lease: see system/users.h. If a new server cannot look the name up, it does not find a lease with that label, and the user
+ * has to give the name with --owner. */
 #ifndef FS_LABEL_H
 #define FS_LABEL_H
 

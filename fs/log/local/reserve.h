@@ -14,7 +14,11 @@
  * there the log depends on the blocks that it frees. An XFS with parent pointers needs free blocks for every rename.
  *
  * NFS cannot allocate past the end of a file, so only a reused file has a margin there, and the batch that finds the disk
- * full fails. NFS before 4.2 cannot allocate at all, so the reserve files are written and synced when they grow. */
+ * full fails. NFS before 4.2 cannot allocate at all, so the reserve files are written and synced when they grow.
+ *
+ * The reserve also has room to quarantine one damaged end of the log, of up to 128K. A longer or a second one replaces the
+ * oldest history. If there is no history to replace, no locks are granted until the disk has room. If the whole newest file is
+ * damaged, and a read-only or full disk keeps it from being quarantined, loktfs does not start. */
 #ifndef FS_RESERVE_H
 #define FS_RESERVE_H
 

@@ -1,5 +1,8 @@
 /* Lists the files that a process has open on given file systems. It reads only /proc. A request to those file systems
- * could hang, since they may be dead or be this server's own mount. */
+ * could hang, since they may be dead or be this server's own mount.
+ *
+ * Before Linux 5.6, /proc does not show that descriptors wait in a socket. A restart of the server can then release a lock
+ * whose only descriptor is on its way through a socket at that moment. */
 #ifndef FS_DESCRIPTORS_H
 #define FS_DESCRIPTORS_H
 
