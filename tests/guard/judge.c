@@ -1,5 +1,5 @@
 /* Checks each simulated run of guard against the promises of lokt-guard(7), without knowledge of guard's code. README.md
- * lists the checks. */
+ * lists the main checks. */
 #include <inttypes.h>
 #include <sys/wait.h>
 
