@@ -1,5 +1,13 @@
 /* Runs the courier, a process that outlives guard in order to send the job's outcome to the daemon. It is needed on a
- * single host, if the daemon hangs or is down when the job ends, or was restarted during the job. */
+ * single host, if the daemon hangs or is down when the job ends, or was restarted during the job.
+ *
+ * A restart of the daemon still loses the outcome of a job that nobody killed in three cases:
+ * - The job ends while the daemon is down, and the new daemon cannot be reached within its first second. For example, the
+ *   job may be in a container that still has the old mount.
+ * - Background processes outlive the command, and the last of them ends while the daemon is down. If an early outcome
+ *   was logged, that one counts.
+ * - The job has already survived one restart, and within a second after its end, the new daemon's server crashes or is
+ *   upgraded. */
 #ifndef TOOLS_COURIER_H
 #define TOOLS_COURIER_H
 

@@ -2,7 +2,10 @@
  *
  * The inner guard watches the hold by its token, and ends its job when the hold ends. It also keeps a marker open, which
  * is a memfd named after the token. While the outer guard's warden sees that marker, it keeps the lock. So the hold lasts
- * until the inner job has ended. */
+ * until the inner job has ended.
+ *
+ * The warden can miss an inner guard that the script starts in the background just before it exits. That is less likely with
+ * --max-time, because the warden then keeps watching while any process has the lock's descriptor. With --close none has it. */
 #ifndef TOOLS_REENTER_H
 #define TOOLS_REENTER_H
 
