@@ -88,7 +88,10 @@ guest_boot || skip "systemd-nspawn cannot boot Debian 13 here: $(tail -n 1 "$T/d
 opening=$(block "$readme" tools/install)
 as ada "cd /srv/lokt; export CFLAGS='-O0 -fno-lto'; $(head -n 1 <<<"$opening")"
 types ada "$(tail -n +2 <<<"$opening")"
-types ada "$(block "$readme" leases/deploy; block "$readme" locks/deploy)"
+# The first guard is refused.
+types ada "$(block "$readme" leases/deploy | sed '0,/--try.*/s//& || [ $? = 2 ]/'; block "$readme" locks/deploy)"
+heard ada 'deploy is held by ada .lease'
+heard ada '^deploying'
 heard ada '"owner":"ada"'
 
 # ---- her crontab. A look before --boot gets the warning ----

@@ -63,8 +63,8 @@ transcript() {
 	local output refusals
 	output=$(grep -v '^\$ ' <<<"$1")
 	refusals=$(grep -cE '^(bash|lokt): ' <<<"$output")
-	# Each shell words its errors differently, and the process and its age vary.
-	enter "$(sed -n 's/^\$ //p' <<<"$1")" "$(sed -E 's/^bash: .*: .(.*)/…\1/; s/pid [0-9]+, [0-9.]+ s/pid …s/' <<<"$output")"
+	# Each shell words its errors differently, and the ages and times vary.
+	enter "$(sed -n 's/^\$ //p' <<<"$1")" "$(sed -E 's/^bash: .*: .(.*)/…\1/; s/lease, .* expires in .*/lease, …s, expires in …)/' <<<"$output")"
 	same "$shell: the commands that fail in: $(<said)" "$refusals" "$(grep -cP 'FAILED (?!130)\d' said)"
 }
 
@@ -118,7 +118,7 @@ for shell in 'bash --norc' 'zsh -f'; do
 	for block in blocks/*; do
 		[ "$block" = "$installing" ] || follow "$block"
 	done
-	same "the pasted blocks" 11 $pasted
+	same "the pasted blocks" 10 $pasted
 	check "the mosaic has used the mount" as_user grep -q '"name":"mosaic"' /mnt/lokt/audit.jsonl
 	works wait
 	quoted 'lokt unmount' '/mnt/lokt is unmounted'
