@@ -7,6 +7,13 @@ Each device is a declared lock, POOL.DEVICE. The lock POOL is only the queue.
     lokt freeze gpu.4 7d --reason fan      takes it out for a while
     devices.py gpu 2 -- ./train.sh         runs on two devices, which it finds in DEVICES, as in 4,7
     devices.py gpu drain -- ./upgrade.sh   runs alone, after the jobs that came before
+
+The job must pass DEVICES on itself, as in CUDA_VISIBLE_DEVICES=${DEVICES:?}, or it could use any card. It keeps its
+devices until it ends, even if you freeze or remove one. The lock POOL must not have slots: if you have declared it with
+some, run `lokt declare POOL --slots none` while it is idle. Set LOKT_MOUNT if your mount is not /mnt/lokt.
+
+A job that calls this script again on the same pool may wait forever. The names of one job's devices must fit into 255
+bytes together, so keep them short.
 """
 import json
 import os

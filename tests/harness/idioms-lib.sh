@@ -45,10 +45,9 @@ lib_blocks() {
 		/^\$ |^(podman|docker|kubectl) / { other = 1 } inside && !other' "$1"
 }
 
-# lib_transcripts PAGE: prints each different command of a transcript that has a job. A lock in /run/lock is meant to
-# work without Lokt, and the line with flock's flags shows a refusal.
+# lib_transcripts PAGE: prints each different command of a transcript that has a job.
 lib_transcripts() {
-	sed -nE '\, /run/lock/| guard -xn ,d; s/ &$//; s,^\$ ((.* )?(\./|/srv/).*|.* [0-9][<>].*),\1,p' "$1" | sort -u
+	sed -nE 's/ &$//; s,^\$ ((.* )?(\./|/srv/).*|.* [0-9][<>].*),\1,p' "$1" | sort -u
 }
 
 # idioms_of_page PAGE: adds those in the blocks, transcripts and sentences of a Markdown file.

@@ -17,7 +17,6 @@ for job in {deploy,hotfix,migrate,search,rebuild,backup,mirror,dump,photos,rotat
 	printf '#!/bin/sh\nbasename "$0" .sh >>ran\n' | install /dev/stdin "$job"
 done
 printf '#!/bin/sh\n' | install /dev/stdin bin/git # guide-truth.sh has the real one
-printf '#!/bin/sh\n' | install /dev/stdin bin/systemd-notify # services.sh has the real one
 printf '#!/bin/sh\necho upgrade >>ran\nexit "$(cat gate)"\n' | install /dev/stdin upgrade.sh
 
 # recipe TEXT: prints the guide's first statement that begins so, with its further lines. It leaves out enclosing parentheses.
@@ -158,7 +157,7 @@ done
 
 # ---- a service waits for another user's ----
 mapfile -t entries < <(lines ExecStart= | grep -v -e --try)
-same "services" 3 ${#entries[@]}
+same "services" 2 ${#entries[@]}
 for line in "${entries[@]}"; do
 	hold_name "$line"
 	waits 1 "$bob" "$line"
@@ -190,7 +189,7 @@ printf '#!/bin/sh\necho "$CUDA_VISIBLE_DEVICES" >>ran\n' | install /dev/stdin tr
 declares gpu
 hold_as "$ada" holder gpu@slots=4
 gives 0 "$bob" "lokt guard gpu --slots 4 -- sh"
-gives 0 "$carol" "lokt guard gpu --slots 4 --take 2 -- sh"
+check "two cards" as "$carol" sh -c "$(recipe 'lokt guard gpu --slots 4 -- sh' | sed 's/--slots 4/& --take 2/')"
 check "without --slots" as "$bob" sh -c "$(recipe 'lokt guard gpu --slots 4 -- sh' | sed 's/--slots 4//')"
 refute "another size" as "$bob" lokt guard gpu --slots 8 --try -- true
 waits 1 "$bob" "$(recipe 'lokt guard gpu --slots 4 --take 4')"

@@ -2,21 +2,21 @@
 # suites: once
 # Every block of the guide runs as it stands and prints what the guide shows, for an ordinary user and for root.
 # harness/transcript.py has the rules. readme.sh and root-install.sh run tools/install and lokt cron, and first-day.sh the timer.
-# guide-lock-files.sh protects and clears the mount point, and guide-ssh.sh runs the line for ssh.
+# guide-lock-files.sh protects and clears the mount point, guide-ssh.sh runs the line for ssh, and whenever.sh the Ruby.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
 need python3 flock hostname
-# lokt-jobs(7) is typed at the place where the guide refers to it.
+# lokt-jobs(7) and lokt-cron(7) are typed at the place where the guide refers to them.
 guide=$T/guide.md
-sed "/^## A watched cron job/r $lib_tree/tools/docs/lokt-jobs.7.md" "$lib_tree/tools/docs/README.md" >"$guide"
+cat "$lib_tree"/tools/docs/lokt-{jobs,cron}.7.md >"$T/inserted.md"
+sed "/^## A watched cron job/r $T/inserted.md" "$lib_tree/tools/docs/README.md" >"$guide"
 # A job in the background is a stand-in, so that no check depends on the time. boot.sh tests --boot.
 # The crontab's line runs too, so the board has one more run of the backup.
-rules=(--skip '^ssh |tools/install|systemctl --user|crontab -l|/etc/cron.d|d=DIR|chattr|rm -rf' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
+rules=(--skip '^ssh |^job_type |tools/install|systemctl --user|crontab -l|/etc/cron.d|d=DIR|chattr|rm -rf' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
 	--replace ' --boot(\n.*)\nIt comes back.*' '\1' --replace '(backup +ok +)\.' '\1..')
 # The guide shows a terminal, where `declare` leaves out the columns that are empty.
 rules+=(--replace '(--group web\n.*FREEZE)\n(.*)' '\1 SLOTS OVERDUE\n\2 - -' --replace '(SLOTS)\n(.*)' '\1 OVERDUE\n\2 -')
-node=$(type -P node) || rules+=(--skip 'require\(')
 
 # follow NAME [ARGUMENT…]: the user of this name follows the guide, in a new home. The arguments are for transcript.py.
 follow() {
@@ -26,13 +26,12 @@ follow() {
 	printf '#!/bin/sh\n[ "$*" = reboot ]\n' | install /dev/stdin "$home/.local/bin/systemctl" # never the real one
 	printf '#!/bin/sh\n' | install /dev/stdin "$home/.local/bin/curl"
 	cp "$home"/.local/bin/{curl,git} # guide-truth.sh has the real git
-	[ -z "$node" ] || ln -s "$node" "$home/.local/bin"
 	: >"$home/rows.csv"
 	chown -R "$1" "$home"
 	count=$(env -C "$home" -u XDG_STATE_HOME -u LOKT_OWNER -u LOKT_AGENT_ID HOME="$home" PATH="$home/.local/bin:$PATH" \
 		TMPDIR="$T" PYTHONUTF8=1 BRANCH=feature/login BUILD_ID=7 python3 "$lib_tree/tests/harness/transcript.py" "$guide" "${rules[@]}" \
 		"${@:2}") || fail "the guide is wrong for $1"
-	same "the commands in the guide" 133 "$count"
+	same "the commands in the guide" 105 "$count"
 }
 
 # The sentences name flags too.
@@ -48,7 +47,7 @@ in_home=(--replace '(serves you at .*)' '\1\nlokt: the mount is inside your home
 follow_alone() {
 	export LOKT_MOUNT=$T/$1/.local/mnt/lokt
 	follow "$@" --replace /home/ada "$T/$1" --replace '(?<![\w/])ada\b' "$1" --replace '(?<=["> ])/mnt/lokt' "$LOKT_MOUNT" \
-		"${in_home[@]}" --skip '^sudo |^lokt unmount|/run/lock/' --ignore 'lokt: commands may use another'
+		"${in_home[@]}" --skip '^sudo |^lokt unmount' --ignore 'lokt: commands may use another'
 }
 
 if ! is_root; then
@@ -70,7 +69,6 @@ forget() {
 	for folder in /mnt /run /var/lib /etc/systemd/system; do
 		[ ! -d $folder ] || mount -t tmpfs -o mode=755 none $folder || fail "cannot cover $folder"
 	done
-	mkdir -m 1777 /run/lock
 }
 
 # Root's mount is the system's from the start, so the guide mounts it a second time.
@@ -81,7 +79,6 @@ code 0 unmount
 
 forget
 name=$(id -un "$user")
-[ -z "$node" ] || as_user "$node" -e 0 2>/dev/null || rules+=(--skip 'require\(') # it may lie in root's home
 follow "$name" --replace /home/ada "$T/$name" --replace '\bada\b' "$name" \
 	"${in_home[@]}" --launcher "setpriv --reuid=$user --regid=$user --groups=61100"
 code 0 unmount

@@ -31,8 +31,8 @@ options=$("$MANUAL" block lokt.5 'true >$my') || fail "lokt(5) has no lease with
 lease=$("$MANUAL" block lokt.5 'echo 10m >$my') || fail "lokt(5) has no script with a lease"
 idiom_add tools/docs/lokt.5.md "${lease/'echo 10m >$my'/$options}"
 
-# Only the README, the guide and lokt(5) show a lease without a label, and in no recipe for a job.
-same "leases without a label" $'README.md\ntools/docs/README.md\ntools/docs/lokt.5.md' \
+# Only the README and lokt(5) show a lease without a label, and in no recipe for a job.
+same "leases without a label" $'README.md\ntools/docs/lokt.5.md' \
 	"$(grep -lP '[^>]> *[^ >]*leases/(?!\S*owner=)' "${pages[@]}" fs/files/views/readme.txt examples/*.sh | sort)"
 
 # An interactive zsh has no comments. Their words become arguments, and a ; or > in them takes effect.
@@ -54,12 +54,11 @@ exit "${CODE:-0}"
 END
 printf '#!/bin/sh\n[ "$1" != mount ] && exec ${CUT:+timeout $CUT} "%s" "$@"\n' "$LOKT" >bin/lokt
 printf '#!/bin/sh\nexit 1\n' >bin/systemctl # no idiom may reach the real one
-printf '#!/bin/sh\n' | tee bin/systemd-notify >bin/git
+printf '#!/bin/sh\n' >bin/git
 printf '#!/bin/sh\nshift 2\nexec sh -c "$*"\n' >bin/ssh # after -tt HOST
 chmod +x bin/*
 ln -s m/{locks,leases,freezes,run} .
 ln -s m a
-ln -s m trial
 touch {more,rows}.csv
 export PATH=$T/bin:$PATH LOKT_MOUNT=$M mount=$M examples=$lib_tree/examples host=web BUILD_ID=1 BRANCH=feature/login
 
@@ -298,7 +297,7 @@ same "the idioms of each file" "$(
 		1 examples/cron.sh
 		3 examples/deploy.sh
 		3 fs/files/views/readme.txt
-		30 tools/docs/README.md
+		25 tools/docs/README.md
 		3 tools/docs/lokt-cluster.7.md
 		1 tools/docs/lokt-guard.7.md
 		23 tools/docs/lokt-jobs.7.md

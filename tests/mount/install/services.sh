@@ -23,12 +23,21 @@ while not time.sleep(0.1):
         notify(b"WATCHDOG=1")
 END
 cp "$G/srv/indexer" "$G/srv/scheduler"
-one=$("$MANUAL" block README /srv/indexer) && many=$("$MANUAL" block README SuccessExitStatus) &&
-	watchdog=$("$MANUAL" block README WATCHDOG_USEC) || fail "the guide lacks a service"
+one=$("$MANUAL" block README /srv/indexer) && many=$("$MANUAL" block README SuccessExitStatus) || fail "the guide lacks a service"
+# This drop-in turns on a watchdog when the host gets the lock. WatchdogSec= would also kill the standbys, which send no pings.
+watchdog=$(
+	cat <<'END'
+[Service]
+NotifyAccess=all
+Environment=WATCHDOG_USEC=3600000000
+ExecStart=
+ExecStart=lokt guard scheduler --wait --timeout none -- sh -c 'systemd-notify WATCHDOG_USEC=${WATCHDOG_USEC} && exec /srv/scheduler'
+END
+)
 guest_unit index.service "$one" WatchdogSec=1h
 guest_unit forking.service "${one/=notify/=forking}"
-guest_unit a.service "$many" "${watchdog/30000000/3600000000}" RestartSec=0 Environment=LOKT_MOUNT=/mnt/a
-guest_unit b.service "$many" "${watchdog/30000000/3600000000}" RestartSec=0 Environment=LOKT_MOUNT=/mnt/b
+guest_unit a.service "$many" "$watchdog" RestartSec=0 Environment=LOKT_MOUNT=/mnt/a
+guest_unit b.service "$many" "$watchdog" RestartSec=0 Environment=LOKT_MOUNT=/mnt/b
 guest_unit etcd.service '[Service]' Type=notify 'ExecStart=etcd --data-dir /run/etcd'
 guest_unit loktfs@mnt-a.service.d/x.conf '[Service]' 'Environment="OPTIONS=-o cluster=c,etcd=http://127.0.0.1:2379,host=a"'
 guest_unit loktfs@mnt-b.service.d/x.conf '[Service]' 'Environment="OPTIONS=-o cluster=c,etcd=http://127.0.0.1:2379,host=b"'
