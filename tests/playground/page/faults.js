@@ -92,6 +92,7 @@ async function pauseWhilePainting(page, ...ids) {
 async function waiting(page) {
 	await pauseWhilePainting(page, 1);
 	await shoot(page, 'waiting');
+	assert.ok(await page.isDisabled(`${card(1)} .pause`), 'a second click on Pause would act');
 	await click(page, 'Resume node 1');
 	await sees(page, '#mosaic .state', 'Verified');
 	await sees(page, '#mosaic .result', '832 tiles, each once');
@@ -102,6 +103,20 @@ async function waiting(page) {
 	await sees(page, '#mosaic .state', 'Verified');
 	await click(page, 'Restart node 2');
 	await agreed(page);
+}
+
+/** The text of the deadlock comes to an end if one of its nodes is killed. A freeze keeps the jobs from ending before that. */
+async function unfinished(page) {
+	const freeze = `${process.env.MOUNT}/freezes/@all`;
+	await writeFile(freeze, '10m\n');
+	await click(page, 'Make a deadlock');
+	await sees(page, '.outcome', 'After 2 seconds');
+	await click(page, 'Kill node 1');
+	await page.locator('#shell').scrollIntoViewIfNeeded();
+	await sees(page, '.outcome', 'Node 1 stopped answering');
+	await click(page, 'Restart node 1');
+	await agreed(page);
+	await rm(freeze);
 }
 
 /** A node is killed and restarted from the dock, without scrolling back to its card. The graphs mark what happened. */
@@ -150,4 +165,4 @@ async function offline(page) {
 	await page.waitForSelector('#locks[data-stale]');
 }
 
-export default { kill, pause, partition, mosaic, waiting, dock, minority, offline };
+export default { kill, pause, partition, mosaic, waiting, unfinished, dock, minority, offline };

@@ -61,13 +61,13 @@ function showButtons(card, node, status) {
 	show(card, '.power', `${cure ?? 'Kill'} node ${node.id}`);
 	power.className = `power ${cure ? 'primary' : 'danger'}`;
 	onClick(power, () => control(cure ? 'restart' : 'kill', node, status));
-	// While a node is paused, the button that paused it kills it.
+	// While a node is paused, Kill takes the place of Cut off. In the place of Pause, a second click would kill the node.
 	const paused = node.state === 'paused';
-	const pause = find(card, 'button.pause');
-	show(card, '.pause', paused ? 'Kill' : 'Pause');
-	pause.classList.toggle('danger', paused);
-	pause.title = paused ? 'End the node’s processes' : 'Stop the node’s processes, as if its machine hung';
-	for (const [button, action] of /** @type {const} */ ([[pause, paused ? 'kill' : 'pause'], [find(card, 'button.partition'), 'partition']])) {
+	const cut = find(card, 'button.partition');
+	show(card, '.partition', paused ? 'Kill' : 'Cut off');
+	cut.classList.toggle('danger', paused);
+	cut.title = paused ? 'End the node’s processes' : 'Cut the network between this node and the others';
+	for (const [button, action] of /** @type {const} */ ([[find(card, 'button.pause'), 'pause'], [cut, paused ? 'kill' : 'partition']])) {
 		button.disabled = node.state !== 'running' && action !== 'kill';
 		button.ariaLabel = `${button.textContent} node ${node.id}`;
 		onClick(button, () => control(action, node, status));

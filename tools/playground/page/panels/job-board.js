@@ -40,7 +40,7 @@ async function startEverywhere() {
 	const nodes = healthyNodes();
 	if (!nodes.length) throw new Error('The job cannot start, because no node is healthy. Bring the nodes back first.');
 	await Promise.all(nodes.map((node) => start(node, 'tried to run the job', { every: COOLDOWN_SECONDS }, { 2: 'skipped' })));
-	return `One node runs the job, unless it ran in the last ${COOLDOWN_SECONDS} seconds. The others skip it.`;
+	return `Each healthy node tried to run the job. At most one may, and none within ${COOLDOWN_SECONDS} seconds of a run.`;
 }
 
 /** Posts a cluster action for `node`, and shows the equivalent curl command in the panel's terminal.

@@ -84,10 +84,12 @@ async function deadlock() {
 	let unrefused = 0;
 	await Promise.all(sides.map((own, index) => {
 		const other = sides[1 - index];
-		return change('take', { name: own.name, then: other.name, seconds: 3 }, own.id, ({ output }) => {
+		return change('take', { name: own.name, then: other.name, seconds: 3 }, own.id, ({ output, exit }) => {
 			if (output?.includes('would deadlock')) {
 				text = `Node ${other.id} held “${other.name}” and waited for node ${own.id}, which held “${own.name}” and waited for node ${other.id}. `
 					+ `Lokt refused node ${own.id}, so its job exited with 2, and node ${other.id} got both locks.`;
+			} else if (exit === null) {
+				text = `Node ${own.id} stopped answering before its job ended. Bring it back, and try again.`;
 			} else if (++unrefused === sides.length) {
 				text = 'Both jobs ended without a deadlock, because they never waited for each other.';
 			}

@@ -56,6 +56,7 @@ function follow(entry, job, node, harmless, onEnd) {
 		} catch (error) {
 			const gone = /** @type {any} */ (error).status === 404;
 			show(entry, '.badge', gone ? 'ended' : 'no answer', '');
+			onEnd(job);
 			if (!gone) setTimeout(ask, 3 * FOLLOW_MS);
 		}
 	}
@@ -63,7 +64,7 @@ function follow(entry, job, node, harmless, onEnd) {
 
 /** Adds an entry to the panel's terminal for a command that a node has run or started.
  * @param {HTMLElement} panel @param {Job} job @param {number} [node] @param {Harmless} [harmless]
- * @returns {Promise<Job>} The ended job. It never comes if the job's node or its entry is lost. */
+ * @returns {Promise<Job>} The ended job. Its `exit` is null if its node stopped answering. It never comes if its entry is removed. */
 export function log(panel, job, node, harmless = {}) {
 	const shell = find(panel, '.terminal ol');
 	const entry = make('li', { 'data-node': node },
