@@ -180,7 +180,7 @@ static bool declaration_is_open_to(const struct node *file, const struct event *
 			(change->mode & 0777) == (file->mode & 0777));
 }
 
-/* Checks the user's rights and limits. */
+/* Checks the user's rights and limits. A file in declared/ is counted towards max_files, but is never refused because of it. */
 static enum err change_allow(const struct engine *engine, const struct change_targets *targets,
 	const struct event *event)
 {

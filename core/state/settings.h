@@ -92,7 +92,7 @@ static inline bool settings_have_version_6(const struct settings *settings)
 
 /* Returns the value of `limit` for all users together, as it applies to a request by `uid`. From rules version 5 on,
  * root gets UINT32_MAX, so that other users cannot block root's jobs. The checks for files and imports read
- * `limits.total` directly, and so also limit root. */
+ * `limits.total` directly, and so also limit root. What root uses is still part of the total, and leaves less for others. */
 static inline uint32_t settings_total(
 	const struct settings *settings, uint32_t uid, enum limit limit)
 {

@@ -13,7 +13,8 @@ int mount_options_parse(struct options *options, const char *list);
 bool mount_option_is(const char *text);
 
 /* Returns true if the argument `word` was meant as a part of the options. `list` is the value of the -o just before it, which has
- * been parsed, or NULL. */
+ * been parsed, or NULL. Only SOURCE is checked this way: an existing directory in the last place is always the mount point, even
+ * if its name looks like an option. */
 bool mount_options_continue(const char *list, const char *word);
 
 #endif

@@ -2,7 +2,9 @@
  *
  * The kernel cannot freeze a process that has a pending FUSE request, such as a blocking read. poll(2) on the file itself is
  * not safe either: it sends a new request when the suspend wakes the process, and the server may be frozen by then. So this
- * file uses epoll, which asks the server only after a notification (fact 39 in fs/FUSE.md). */
+ * file uses epoll, which asks the server only after a notification (fact 39 in fs/FUSE.md).
+ *
+ * That is why `lokt audit --tail` and `lokt top` let the machine suspend. So do `lokt wait` and a `guard` that has its lock. */
 #ifndef TOOLS_FOLLOW_H
 #define TOOLS_FOLLOW_H
 

@@ -1,5 +1,8 @@
 /* Checks whether the files in declared/ allow the sender of a request to use a lock name. The check is made on the
- * sender's host, since only that host can look up the sender's Unix groups. */
+ * sender's host, since only that host can look up the sender's Unix groups.
+ *
+ * No check here covers the kernel's own leases. Any user can take one on a lock's file with F_SETLEASE, which delays other
+ * users' opens of that name for up to fs.lease-break-time (45 s). The sysctl fs.leases-enable=0 prevents that. */
 #ifndef FS_RIGHTS_H
 #define FS_RIGHTS_H
 
