@@ -57,7 +57,7 @@ guest_unit loktfs@mnt-a.service.d/override.conf '[Service]' "Environment=\"OPTIO
 guest_unit loktfs@mnt-b.service.d/override.conf '[Unit]' {After,Wants}=network-online.target \
 	'[Service]' "Environment=\"OPTIONS=-o $etcd,host=b\""
 "$MANUAL" block loktfs.8 fuse.loktfs |
-	sed -n "/^lokt  .*fuse.loktfs/{s,/mnt/lokt,/mnt/c,; s,allow_other,&\,${etcd//,/\\,}\,host=c\,state=/var/lib/lokt/c,p}" >"$G/etc/fstab"
+	sed -n "/^lokt  .*fuse.loktfs/{s,/mnt/lokt,/mnt/c,; s,allow_other,&\,${etcd//,/\\,}\,host=c,; s,lokt/mnt-lokt,lokt/c,p}" >"$G/etc/fstab"
 check "etcd starts" inside systemctl start etcd
 check "the units join" inside systemctl enable --now loktfs@mnt-{a,b}
 check "the line joins" inside sh -c 'mkdir /mnt/c && mount /mnt/c && echo data >/mnt/c/files/f'

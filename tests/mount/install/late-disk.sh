@@ -38,7 +38,7 @@ check "enable" chroot "$G" systemctl -q enable loktfs@mnt-lokt job cron network 
 {
 	echo 'disk /mnt tmpfs nofail,x-systemd.requires=device@true.service 0 0'
 	printf '%s\n' 'disk /srv/a\040b tmpfs nofail,x-systemd.requires=device@false.service 0 0'
-	"$MANUAL" block loktfs.8 fuse.loktfs | sed -n '/^lokt  .*fuse.loktfs/{s,/mnt/lokt,/mnt/line,; s,allow_other,&\,state=/var/lib/line,p}'
+	"$MANUAL" block loktfs.8 fuse.loktfs | sed -n '/^lokt  .*fuse.loktfs/{s,/mnt/lokt,/mnt/line,; s,/var/lib/lokt/mnt-lokt,/var/lib/line,p}'
 } >"$G/etc/fstab"
 check "enable" chroot "$G" systemctl -q enable 'loktfs@srv-a\x20b-c-lokt'
 guest_boot || skip "systemd-nspawn cannot boot here: $(tail -n 1 "$T/daemon.log")"
