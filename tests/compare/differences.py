@@ -38,6 +38,7 @@ def is_termination(it: Difference) -> bool:
 
 
 def is_search(it: Difference) -> bool:
+    """A script cannot avoid this by leaving out its own ancestors, because guard's witness is not one of them."""
     return it.aspect == "others with its arguments"
 
 

@@ -218,8 +218,9 @@ static bool is_gone(int err)
 	return err == ESHUTDOWN || err == ENOTCONN || err == ECONNABORTED;
 }
 
-/* Waits for a mount that was missing or dead at the start, if it can be expected. Each look resolves the path again.
- * Returns as mount_look(). */
+/* Waits for a mount that was missing or dead at the start, if it can be expected. With a timeout, that is a mount that was
+ * named, is dead or is set up on this machine. Without one, its unit must be about to start. Each look resolves the path
+ * again. Returns as mount_look(). */
 static int arrival_await(struct requeue *requeue, struct mount *mount, const char *flag)
 {
 	const bool timed = requeue->timeout_ms != DURATION_UNSET;

@@ -7,7 +7,11 @@
  * - Background processes outlive the command, and the last of them ends while the daemon is down. If an early outcome
  *   was logged, that one counts.
  * - The job has already survived one restart, and within a second after its end, the new daemon's server crashes or is
- *   upgraded. */
+ *   upgraded.
+ *
+ * If guard and the warden are both killed, nobody sends an outcome, so the daemon asks the kernel how guard died. The run has
+ * no outcome if the daemon is down, if it cannot see guard's pid namespace, or if the renewer survives and releases the
+ * lease. */
 #ifndef TOOLS_COURIER_H
 #define TOOLS_COURIER_H
 

@@ -49,7 +49,8 @@ struct duty {
 	/* True if guard took no lock itself. The job runs under an ancestor's hold (--reenter), or under an existing
 	 * lease (--under-lease). */
 	bool reentered;
-	bool init;   /* guard is PID 1 */
+	/* True if guard is PID 1. It then reaps orphans, and exits on SIGTERM even while it waits for the lock. */
+	bool init;
 	char **argv; /* the command to run, with its arguments */
 	/* True if guard must wait, after the job, until etcd confirms the release. That is so in a cluster, for a hold
 	 * that guard has taken itself and has not lost. */

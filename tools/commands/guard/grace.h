@@ -1,6 +1,9 @@
 /* Takes the lock for guard --grace, in a way that lets the job survive an outage. On a single host that is an ordinary
  * hold without a TTL. In a cluster it is a lease, which the other hosts respect even after this host's session has
- * expired. renewer.h says how the lease is renewed and released. */
+ * expired. renewer.h says how the lease is renewed and released.
+ *
+ * A lease belongs to no process. So deadlock detection ignores it, Ctrl-Z does not stop its renewals, and a job that runs on
+ * after it has expired blocks nobody, not even on its own host. */
 #ifndef TOOLS_GRACE_H
 #define TOOLS_GRACE_H
 

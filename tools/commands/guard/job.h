@@ -81,7 +81,11 @@ bool job_has_lock(const struct job *job, const char *spec);
  * a child stays in the job if it or a descendant may have the hold's descriptor open. `spec` identifies that descriptor,
  * as for job_has_lock(). If `memfd` is not NULL, a child also stays if it or a descendant has a memfd of that name open.
  * A child that was spared earlier comes back into the job on that condition. job_kill() checks this again, with the
- * `memfd` of the latest call. */
+ * `memfd` of the latest call.
+ *
+ * A process that hides its descriptors in /proc, as ssh-agent does, is assumed to have the hold's. A server stays in the job
+ * while its parent does, so --max-time kills it if that parent still runs an inner guard. Starting it as `(server &)` avoids
+ * that. */
 void job_spare(struct job *job, const char *spec, const char *memfd);
 
 #endif

@@ -18,7 +18,8 @@ struct deadlines ttl_deadlines(int64_t sent_ms, int64_t ttl_ms)
 }
 
 /* An outage may begin just before a renewal. So the time from the grace's end to the loss must cover the time between two
- * renewals, and the renewal after the outage. */
+ * renewals, and the renewal after the outage. That makes 10 renewals per grace, or up to 32 for a grace below a minute.
+ * Each costs an etcd commit and a log entry on every host, which comes to 5 MB a day for --grace 1m. */
 struct deadlines grace_deadlines(int64_t sent_ms, int64_t ttl_ms)
 {
 	struct deadlines deadlines = ttl_deadlines(sent_ms, ttl_ms);

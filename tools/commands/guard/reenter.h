@@ -5,7 +5,10 @@
  * until the inner job has ended.
  *
  * The warden can miss an inner guard that the script starts in the background just before it exits. That is less likely with
- * --max-time, because the warden then keeps watching while any process has the lock's descriptor. With --close none has it. */
+ * --max-time, because the warden then keeps watching while any process has the lock's descriptor. With --close none has it.
+ *
+ * The inner guard asks for no lock, so a cooldown does not block it. If --under-lease is given too, an ancestor's hold is
+ * tried first. */
 #ifndef TOOLS_REENTER_H
 #define TOOLS_REENTER_H
 

@@ -2,7 +2,10 @@
  *
  * A separate process renews the lease, even on a single host, and never releases it (see renewer.h). Each renewal uses
  * the TTL that the lease has at that moment. So it never shortens the lease, even if the user changes the TTL. The lease
- * is identified by its token, since the user may unlock and lock again. */
+ * is identified by its token, since the user may unlock and lock again.
+ *
+ * A host that is cut off from its cluster does not hear of an unlock or a shorter TTL, so its job runs on until 90% of the
+ * old TTL has passed. */
 #ifndef TOOLS_SUBLEASE_H
 #define TOOLS_SUBLEASE_H
 
