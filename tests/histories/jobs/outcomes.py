@@ -18,7 +18,7 @@ from .site import Site
 from .table import Loss
 
 Json = dict[str, Any]
-COURIER = 5  # seconds; half the time for which lokt-guard(7) lets an outcome wait for the daemon of a single host
+COURIER = 5  # seconds; half the time for which guard's courier (courier.h) tries to reach the daemon of a single host
 LAG = 2  # seconds by which the proof may notice the end of a wrapper late
 
 

@@ -12,12 +12,13 @@ MANUAL = Path(__file__).resolve().parents[3] / "tools/docs/lokt-guard.7.md"
 READER = Path(__file__).resolve().parents[2] / "harness/manual"
 SAFETY, PROGRESS = "WHICH RECIPE IS SAFE", "WHICH JOB SURVIVES"
 AIMED = {"signal", "break"}  # these faults are meant to end a job, so the second table lacks them
+COLUMNS = {"upgrade": "server", "restart": "daemon"}  # the two headings of the manual that have another name here
 
 
 class Answer(enum.Enum):
     """From the strongest promise to the weakest."""
 
-    YES = "yes"
+    YES = "yes"  # the jobs do not overlap, and the next one gets the lock in the end
     LATE = "late"
     LOCAL = "local"
     NO = "no"
@@ -68,7 +69,8 @@ def parse(manual: Path, section: str, answer: Callable[[str], T], rows: set[str]
     if found.returncode:
         raise ValueError(found.stderr.strip())
     lines = [line.split("\t") for line in found.stdout.splitlines()]
-    table = {(row, column): answer(word) for row, *words in lines[1:] for column, word in zip(lines[0][1:], words, strict=True)}
+    found_columns = [COLUMNS.get(heading, heading) for heading in lines[0][1:]]
+    table = {(row, column): answer(word) for row, *words in lines[1:] for column, word in zip(found_columns, words, strict=True)}
     if odd := table.keys() ^ {(row, column) for row in rows for column in columns}:
         raise ValueError("{} and the proof differ in the cell '{}', '{}'".format(section, *min(odd)))
     return table

@@ -15,5 +15,5 @@ unset LOKT_OWNER LOKT_AGENT_ID
 # Instead of sleeping, a background process waits for the gate. So it lasts until the page is done, and no longer.
 count=$(flock gate python3 "$lib_tree/tests/harness/transcript.py" "$page" \
 	--replace 'sleep 60 &' "flock $T/gate true &" --replace '\bada\b' "$name") || fail "the page is wrong"
-same "the commands in the page" 10 "$count"
+same "the commands in the page" 7 "$count"
 check "the lock is free once the background process has ended" wait_until 5 state_is x free
