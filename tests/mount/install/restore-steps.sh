@@ -26,6 +26,7 @@ token() {
 # restored WHAT: the mount has the state and the options of the backup, and its tokens are above $last.
 restored() {
 	check "$1: the backup's lease" inside lokt exists early
+	same "$1: the state directory's mode" 700 "$(inside stat -c %a /var/lib/lokt/mnt-lokt)"
 	refute "$1: a later lease" inside lokt exists late
 	same "$1: the backup's file" early "$(inside cat /mnt/lokt/files/f)"
 	check "$1: the backup's options" inside grep -q max_leases=77 /var/lib/lokt/mnt-lokt/options
@@ -77,7 +78,7 @@ own() {
 own_step() {
 	local lines
 	lines=$("$MANUAL" block loktfs.8 "$1") || fail "the manual has no block with $1"
-	check "$lines" own "$(sed 's,/mnt/lokt,/srv/own/m,; s,/var/lib\|/backup,/srv/own&,g; s/--boot //' <<<"$lines")"
+	check "$lines" own "$(sed -E 's,/mnt/lokt,/srv/own/m,; s,/var/lib|/backup,/srv/own&,g; s/--boot //' <<<"$lines")"
 }
 check "a home" inside sh -c 'mkdir -p /srv/own/backup && chown -R 65534 /srv/own'
 check "a private mount" own 'lokt mount -o state=/srv/own/var/lib/lokt/mnt-lokt /srv/own/m; lokt lock early 1h'
