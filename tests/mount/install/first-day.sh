@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # suites: once extra release long
-# The first day of a user with sudo, on a booted Debian 13 without polkit. Ada types the lines of the README and lokt-jobs(7). She
+# The first day of a user with sudo, on a booted Debian 13 without polkit. Ada types the lines of the README and the manual. She
 # converts her crontab. Its jobs and her timer run, fail, are explained or skipped, and run again after a reboot.
 # Bob begins with a plain lokt mount.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
@@ -45,7 +45,7 @@ seq 100001 200000
 END
 printf '%s\n' '0 3 * * * cd /srv && ./backup.sh' '0 3 * * * /srv/dump.sh | gzip >db.gz' >"$G/srv/crontab"
 
-readme=$lib_tree/README.md guide=$lib_tree/tools/docs/lokt-jobs.7.md
+readme=$lib_tree/README.md guide=$lib_tree/tools/docs/lokt-jobs.7.md cron=$lib_tree/tools/docs/lokt-cron.7.md
 
 # block PAGE TEXT: prints the first block of code that has the text. Of a transcript it prints only the commands.
 block() {
@@ -96,14 +96,14 @@ heard ada '"owner":"ada"'
 
 # ---- her crontab. A look before --boot gets the warning ----
 as ada 'crontab /srv/crontab'
-types ada "$(block "$guide" 'crontab -l | lokt cron')"
+types ada "$(block "$cron" 'crontab -l | lokt cron')"
 heard ada 'does not come back after a reboot.*: lokt mount --boot /mnt/lokt$'
 boot=$(block "$readme" 'lokt mount --boot')
 types ada "$boot || :"
 step=$(grep -o 'sudo .*' "$T/ada.said") || fail "--boot names no further step: $(<"$T/ada.said")"
 types ada "$step"
 same "what --boot says" $'Lokt already serves you at /mnt/lokt\nIt comes back after a reboot.' "$(<"$T/ada.said")"
-types ada "$(block "$guide" 'crontab crontab.new')"
+types ada "$(block "$cron" 'crontab crontab.new')"
 heard ada 'converted 2 lines, and left 0'
 refute "a warning of lokt cron after --boot" grep 'after a reboot' "$T/ada.said"
 as ada 'crontab -l'
@@ -160,7 +160,7 @@ types bob 'lokt jobs --trouble own; lokt doctor'
 refute "bob's doctor finds a fault" grep -E 'after a reboot|inside your home' "$T/bob.said"
 
 # ---- the README's removal ----
-as ada "$(block "$guide" --undo); crontab -l | cmp - /srv/crontab"
+as ada "$(block "$cron" --undo); crontab -l | cmp - /srv/crontab"
 as ada "systemctl --user disable --now reindex.timer; cd /srv/lokt; tools/install --remove"
 same "ada's mount" "" "$(inside findmnt -n /mnt/lokt)"
 same "ada's programs and units" "" "$(find "$G/home/ada/"{.local/bin,.config} -name '*lokt*' 2>/dev/null)"

@@ -134,7 +134,7 @@ ran_is "readers and a writer" "search rebuild"
 
 # lines PATTERN: prints the guide's guards that follow this pattern, with the test's programs.
 lines() {
-	sed -nE "s,^$1(lokt guard .*),\1,p" "$lib_tree"/tools/docs/{README,lokt-jobs.7}.md | sed 's,/srv/,./,g'
+	sed -nE "s,^$1(lokt guard .*),\1,p" "$lib_tree"/tools/docs/{README,lokt-jobs.7,lokt-cron.7}.md | sed 's,/srv/,./,g'
 }
 
 # hold_name LINE: Ada holds the name of that guard.
@@ -144,7 +144,7 @@ hold_name() {
 
 # ---- a line of cron skips its job while another user has the name, and runs it the next time ----
 mapfile -t entries < <(lines '[0-9*][^~]*~/.local/bin/' && lines ExecStart= | grep -e --try)
-same "lines of cron, and of a timer" 17 ${#entries[@]}
+same "lines of cron, and of a timer" 16 ${#entries[@]}
 for line in "${entries[@]}"; do
 	hold_name "$line"
 	as "$bob" sh -c "$line" >said 2>&1

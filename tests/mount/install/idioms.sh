@@ -138,8 +138,8 @@ unset 'idioms[-1]' 'origins[-1]'
 # lokt waits a minute for a mount to appear, which guard-before-mount.sh tests. CUT ends that wait.
 CUT=5 launch "${!idioms[@]}"
 stop "while nothing is mounted"
-# The lines of lokt-jobs(7) are for crontabs.
-mapfile -t scripted < <(for i in "${!idioms[@]}"; do [[ ${origins[i]} = *lokt-jobs* ]] || echo "$i"; done)
+# The lines of lokt-jobs(7) and lokt-cron(7) are for crontabs.
+mapfile -t scripted < <(for i in "${!idioms[@]}"; do [[ ${origins[i]} = *lokt-@(jobs|cron)* ]] || echo "$i"; done)
 STRICT=1 CUT=5 launch "${scripted[@]}"
 stop "under set -eu while nothing is mounted"
 same "files below the mount point" "" "$(ls -A "$M")"
@@ -299,13 +299,14 @@ same "the idioms of each file" "$(
 		3 fs/files/views/readme.txt
 		25 tools/docs/README.md
 		3 tools/docs/lokt-cluster.7.md
+		6 tools/docs/lokt-cron.7.md
 		1 tools/docs/lokt-guard.7.md
-		23 tools/docs/lokt-jobs.7.md
+		14 tools/docs/lokt-jobs.7.md
 		6 tools/docs/lokt.1.md
 		20 tools/docs/lokt.5.md
 	END
 )" "$(printf '%s\n' "${origins[@]}" | sort | uniq -c | sed 's/^ *//')"
-same "those that take something, and those with files alone" "89 32" "${#takers[@]} $alone"
+same "those that take something, and those with files alone" "81 30" "${#takers[@]} $alone"
 
 # ---- refusals, and the end of the mount ----
 
