@@ -13,6 +13,7 @@
 #include "base/json.h"
 #include "base/lines.h"
 #include "base/moment.h"
+#include "base/output.h"
 #include "client/freeze.h"
 #include "holds.h"
 #include "line.h"
