@@ -47,7 +47,8 @@ static uint64_t hash_add(uint64_t hash, const char *text)
 	return hash;
 }
 
-/* Writes the path of a name's file. Hosts may share a home, and links may lead to a mount. Returns false if there is none. */
+/* Writes the path of a name's file. Hosts may share a home, and links may lead to a mount. Returns false if there is none.
+ * XDG_CACHE_HOME is ignored, because cron does not set it, and a job and its user's shell must agree on the path. */
 static bool path_make(char path[PATH_MAX], const struct mount *mount, const char *name)
 {
 	const char *home = home_find();

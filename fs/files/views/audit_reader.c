@@ -1,4 +1,4 @@
-/* See audit_reader.h. */
+/* See audit_reader.h. GNU's `tail -n` finishes on the file audit, but BusyBox's keeps waiting for the next event. */
 #include "audit_reader.h"
 
 #include <errno.h>

@@ -1,5 +1,5 @@
 /* Remembers each hold from its grant to its end, while the audit log is read. The line that ends a hold does not repeat
- * what the earlier lines said about that hold. */
+ * what the earlier lines said about that hold. If a locked file is renamed, its grant has the old path, and its end the new. */
 #ifndef TOOLS_STATS_HOLDS_H
 #define TOOLS_STATS_HOLDS_H
 
