@@ -64,12 +64,9 @@ roll_out "${IMAGE#*:}"
 follow '-c update'
 told "serves $N"
 
-# ---- a snapshot of etcd, from outside, since its image has no tar for kubectl cp ----
+# ---- the snapshot before an upgrade of etcd ----
 
-kubectl -n lokt port-forward etcd-0 12379:2379 >forward.log 2>&1 &
-forwarder=$!
-check "the snapshot" etcdctl --endpoints https://127.0.0.1:12379 --cacert ca.crt --cert tls.crt --key tls.key snapshot save etcd.db
-kill "$forwarder"
+follow port-forward
 check "it has the cluster" grep -q lokt/@checkpoints/prod etcd.db
 
 # ---- Prometheus ----

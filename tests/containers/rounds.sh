@@ -53,7 +53,7 @@ passes() {
 	local ms limit column=2
 	[ "$(node_of "$1")" = "$node" ] || return 0
 	[ "$1" = plain ] || column=3
-	limit=$("$MANUAL" table lokt-containers.7 Operating | grep "$2" | cut -f $column)
+	limit=$("$MANUAL" table lokt-containers.7 'Outages and crashes' | grep "$2" | cut -f $column)
 	await "round $round: the next job of $1" has_passed "$1"
 	ms=$(grep -A 1 -xF "${job[$1]}" "$R/$1.log" | awk 'NR == 2 { printf "%d", ($3 - $4) * 1000 }')
 	echo "	$1 passed on after $ms ms"
