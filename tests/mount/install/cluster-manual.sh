@@ -62,6 +62,7 @@ echo 'lokt /mnt/b fuse.loktfs cluster=prod,etcd=e1,e2,e3,ca=/etc/lokt/ca.pem,etc
 check "it mounts" admin 'mkdir /mnt/b; mount /mnt/b'
 same "the moved file" data "$(inside cat /mnt/b/files/f)"
 check "the moved lease" inside lokt exists --mount /mnt/b moved
+# The page has --command-timeout=1h because a member answers nothing during its defrag.
 follow 'etcdctl defrag' '/--command-timeout/s/^/env -u ETCDCTL_COMMAND_TIMEOUT /'
 
 # ---- a job with --grace outlasts an outage that kills one without ----
