@@ -2,13 +2,13 @@
 base_sources = files(
   'base/args.c', 'base/demo_dir.c', 'base/duration.c', 'base/follow.c', 'base/help.c', 'base/interrupter.c', 'base/json.c',
   'base/json_exact.c', 'base/library.c', 'base/lines.c', 'base/moment.c', 'base/output.c', 'base/processes.c', 'base/prose.c',
-  'base/sibling.c', 'base/spelling.c', 'base/statusline.c', 'base/str.c', 'base/system.c', 'base/table.c', 'base/user.c',
+  'base/vm_child.c', 'base/spelling.c', 'base/statusline.c', 'base/str.c', 'base/system.c', 'base/table.c', 'base/user.c',
 )
 base = declare_dependency(link_with: static_library('base', base_sources, dependencies: [core_base, cjson]),
   dependencies: [core_base, cjson], include_directories: include_directories('.'))
 lokt_sources = files(
   'client/cluster.c', 'client/declared.c', 'client/freeze.c', 'client/hold.c', 'client/lease.c', 'client/policy.c',
-  'client/records.c', 'client/saved_stderr.c', 'client/stems.c', 'client/vacancy.c', 'client/view.c',
+  'client/records.c', 'client/saved_stderr.c', 'client/prefix_index.c', 'client/vacancy.c', 'client/view.c',
   'client/log/history.c', 'client/log/saved.c', 'client/log/seal.c',
   'client/mount/caller.c', 'client/mount/label.c', 'client/mount/mount.c', 'client/mount/name.c', 'client/mount/request.c',
   'client/mount/rights.c', 'client/mount/target.c', 'client/mount/timed_call.c',
@@ -23,8 +23,8 @@ lokt_sources = files(
   'commands/cron/conversion.c', 'commands/cron/cron.c', 'commands/cron/cron_account.c', 'commands/cron/cron_managers.c',
   'commands/cron/cron_paths.c', 'commands/cron/cron_schedule.c', 'commands/cron/cron_undo.c', 'commands/cron/crontab.c',
   'commands/cron/expression.c', 'commands/cron/guarded_command.c', 'commands/cron/job_name.c', 'commands/cron/named_scripts.c',
-  'commands/cron/objections.c', 'commands/cron/watch_review.c',
-  'commands/declare/declare.c', 'commands/declare/file.c', 'commands/declare/list.c', 'commands/declare/losers.c',
+  'commands/cron/skip_reason.c', 'commands/cron/watch_review.c',
+  'commands/declare/declare.c', 'commands/declare/file.c', 'commands/declare/list.c', 'commands/declare/lost_access.c',
   'commands/declare/resize.c',
   'commands/doctor/daemon.c', 'commands/doctor/doctor.c', 'commands/doctor/etcd.c', 'commands/doctor/hidden.c',
   'commands/doctor/limits.c', 'commands/doctor/log.c', 'commands/doctor/machine.c', 'commands/doctor/mounted.c',
@@ -46,7 +46,7 @@ lokt_sources = files(
   'commands/mount/unit_progress.c', 'commands/mount/unmount.c',
   'commands/move/archive.c', 'commands/move/archive_check.c', 'commands/move/archive_parse.c', 'commands/move/archive_read.c',
   'commands/move/archive_write.c', 'commands/move/conflict.c', 'commands/move/declarations.c', 'commands/move/export.c',
-  'commands/move/import.c', 'commands/move/item.c', 'commands/move/limits.c', 'commands/move/site.c', 'commands/move/tree.c',
+  'commands/move/import.c', 'commands/move/item.c', 'commands/move/limits.c', 'commands/move/transfer_mount.c', 'commands/move/tree.c',
   'commands/move/tree_put.c',
   'commands/stats/axis.c', 'commands/stats/cell.c', 'commands/stats/figures.c', 'commands/stats/health_check.c',
   'commands/stats/histogram.c', 'commands/stats/holds.c', 'commands/stats/job_summary.c', 'commands/stats/last.c',

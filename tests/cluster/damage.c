@@ -108,7 +108,7 @@ static void twin_check(void)
 /* Most checkpoints count as stored. */
 static void machines_store(struct text *saved)
 {
-	const struct mark mark = {.count = machines[0]->count, .size = saved->len};
+	const struct checkpoint_ref mark = {.count = machines[0]->count, .size = saved->len};
 
 	if (!rules_of(machines[0])->deltas || one_in(4)) {
 		text_finish(saved);

@@ -215,6 +215,6 @@ void judge_checkpoint(void);
 
 /* Checks that etcd has all parts of the checkpoint `mark`, and that loading them gives the state that judge_checkpoint()
  * recorded. Returns the total size of the parts in bytes, or 0 if a test has deleted a part on purpose. */
-size_t judge_stored(const struct mark *mark);
+size_t judge_stored(const struct checkpoint_ref *mark);
 
 #endif

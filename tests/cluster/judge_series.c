@@ -24,10 +24,11 @@ static uint64_t state_hash(struct machine *machine)
 	machine_save(machine, &text);
 	for (const struct node *node = NULL;
 		(node = node_after(machine->engine, node ? node->number : 0));) {
-		const struct trace *trace = trace_find(&machine->series, node->number);
+		const struct file_delta_span *span =
+			file_delta_span_find(&machine->series, node->number);
 
-		if (trace)
-			text_add(&text, (const char *)&trace->stamp, sizeof(trace->stamp));
+		if (span)
+			text_add(&text, (const char *)&span->stamp, sizeof(span->stamp));
 	}
 	hash = hash_of((struct bytes){text.data, text.len});
 	text_finish(&text);
@@ -40,7 +41,7 @@ static void sums_check(void)
 
 	for (const struct node *node = NULL;
 		(node = node_after(observer->engine, node ? node->number : 0));) {
-		trace_sum(observer, node, kept);
+		file_delta_span_sum(observer, node, kept);
 		chain_sum(observer->key, node->contents, node->size, fresh);
 		must(strcmp(kept, fresh) == 0, "file %" PRIu64 " has a wrong checksum",
 			node->number);
@@ -67,7 +68,7 @@ static uint64_t witness_find(uint64_t count)
 }
 
 /* Appends the parts of a delta. Returns false if a story has deleted one. */
-static bool delta_fetch(const struct mark *mark, struct text *parts)
+static bool delta_fetch(const struct checkpoint_ref *mark, struct text *parts)
 {
 	for (uint64_t at = 0; at < mark->size; at += mark->part_size) {
 		char key[128];
@@ -84,7 +85,7 @@ static bool delta_fetch(const struct mark *mark, struct text *parts)
 	return true;
 }
 
-static void series_check(const struct mark *mark, const struct text *parts)
+static void series_check(const struct checkpoint_ref *mark, const struct text *parts)
 {
 	struct machine *machine = machine_create();
 
@@ -96,10 +97,10 @@ static void series_check(const struct mark *mark, const struct text *parts)
 	machine_destroy(machine);
 }
 
-size_t judge_stored(const struct mark *mark)
+size_t judge_stored(const struct checkpoint_ref *mark)
 {
 	struct text parts = {0};
-	struct mark piece = *mark;
+	struct checkpoint_ref piece = *mark;
 	uint64_t floor = 0;
 	size_t len = 0;
 

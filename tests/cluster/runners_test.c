@@ -130,7 +130,8 @@ static size_t checkpoint_size(void)
 	size_t len;
 
 	checkpoint_set(machine, true);
-	series_store(machine, &(struct mark){.count = machine->count}); /* it has the removals */
+	series_store(machine,
+		&(struct checkpoint_ref){.count = machine->count}); /* it has the removals */
 	checkpoint_set(machine, true);
 	machine_save(machine, &bytes);
 	len = bytes.len;

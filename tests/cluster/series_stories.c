@@ -8,7 +8,7 @@
 
 #define LARGE 200000 /* bytes of a file that stays as it is */
 
-static struct mark newest(void)
+static struct checkpoint_ref newest(void)
 {
 	return store_pointer().newer;
 }
@@ -107,7 +107,7 @@ static void the_series_stays_short(void)
 	for (int i = 0; i < 120; i++) {
 		written(0, hot, 0, work / 4);
 		pass(100 * MS);
-		const struct mark mark = newest();
+		const struct checkpoint_ref mark = newest();
 
 		expect(mark.size < LARGE / 4 * 3);
 		expect(judge_stored(&mark) < 3 * live + 2 * work);
@@ -144,7 +144,7 @@ static void a_delta_has_no_hole(uint64_t file)
 
 static void a_damaged_delta_is_no_base(void)
 {
-	struct mark mark;
+	struct checkpoint_ref mark;
 
 	checkpoints_pass(1);
 	a_delta_has_no_hole(created("h"));

@@ -103,12 +103,12 @@ static void batch_add(const struct etcd_change *changes, int count)
 	judge_commit(&put);
 }
 
-struct pointer store_pointer(void)
+struct checkpoint_pointer store_pointer(void)
 {
 	const struct etcd_reply value = store_get(POINTER_KEY);
-	struct pointer pointer = {0};
+	struct checkpoint_pointer pointer = {0};
 
-	pointer_read(&pointer, &value);
+	checkpoint_pointer_read(&pointer, &value);
 	return pointer;
 }
 
@@ -130,7 +130,7 @@ bool store_needs_history(void)
 /* At any moment all hosts may vanish, and etcd must then have the state. */
 static void log_check(void)
 {
-	const struct pointer pointer = store_pointer();
+	const struct checkpoint_pointer pointer = store_pointer();
 
 	batches_from(batch, pointer.older.revision)
 	{
@@ -206,7 +206,7 @@ static struct etcd_reply txn_apply(const struct etcd_call *call)
 	if (call->changes[0].end || call->changes[1].end)
 		log_check();
 	if (call->changes[0].key && strcmp(call->changes[0].key, POINTER_KEY) == 0) {
-		const struct pointer pointer = store_pointer();
+		const struct checkpoint_pointer pointer = store_pointer();
 
 		judge_stored(&pointer.older);
 		judge_stored(&pointer.newer);

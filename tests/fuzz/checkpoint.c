@@ -10,12 +10,12 @@ static void delta_add(struct text *out, struct pb delta, size_t base_size)
 {
 	struct pack in = pack_reader((struct bytes){delta.data, delta.len});
 	struct pack pack = {.out = out};
-	struct mark base = {0};
+	struct checkpoint_ref base = {0};
 
 	pack_number(&in, 0, 0);
 	const uint64_t floor = pack_number(&in, 0, UINT64_MAX);
 
-	mark_pack(&in, &base);
+	checkpoint_ref_pack(&in, &base);
 	if (in.bad || !base_size || !base.part_size) {
 		text_add(out, delta.data, delta.len);
 		return;
@@ -23,7 +23,7 @@ static void delta_add(struct text *out, struct pb delta, size_t base_size)
 	base.size = base_size;
 	pack_number(&pack, 0, 0);
 	pack_number(&pack, floor, UINT64_MAX);
-	mark_pack(&pack, &base);
+	checkpoint_ref_pack(&pack, &base);
 	text_add(out, in.at, (size_t)(in.end - in.at));
 }
 

@@ -114,7 +114,8 @@ bool __wrap_machine_load(struct machine *machine, struct bytes bytes, struct byt
 
 	seed_add(seed, NEST_OPEN, 2);
 	nest_add(seed, &inputs[0], bytes.data, bytes.data + bytes.len);
-	for (struct mark base; (base = delta_base(bytes, &floor)).count; bases.data += base.size) {
+	for (struct checkpoint_ref base; (base = delta_base(bytes, &floor)).count;
+		bases.data += base.size) {
 		bytes = (struct bytes){bases.data, base.size};
 		nest_add(seed, &inputs[1], bytes.data, bytes.data + bytes.len);
 	}

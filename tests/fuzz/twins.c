@@ -96,7 +96,7 @@ static void bases_write(const struct twins *twins, struct bytes delta, struct te
 	size_t i = twins->checkpoints.count;
 	uint64_t floor = 0;
 
-	for (struct mark base; (base = delta_base(delta, &floor)).count;) {
+	for (struct checkpoint_ref base; (base = delta_base(delta, &floor)).count;) {
 		do
 			CHECK(i > 0);
 		while (at[--i].count != base.count);

@@ -13,14 +13,14 @@ static const cJSON *declared_first(const struct policy *policy)
 
 void policy_index(struct policy *policy)
 {
-	stems_make(&policy->declared, declared_first(policy));
-	stems_make(&policy->freezes, freezes_next(policy->status, NULL));
+	prefix_index_make(&policy->declared, declared_first(policy));
+	prefix_index_make(&policy->freezes, freezes_next(policy->status, NULL));
 }
 
 void policy_finish(struct policy *policy)
 {
-	stems_finish(&policy->declared);
-	stems_finish(&policy->freezes);
+	prefix_index_finish(&policy->declared);
+	prefix_index_finish(&policy->freezes);
 }
 
 const cJSON *policy_declared(const struct policy *policy, const char *name)

@@ -10,14 +10,14 @@
 
 #include <cjson/cJSON.h>
 
-#include "stems.h"
+#include "prefix_index.h"
 
 /* A mount's declarations and freezes, for lookups by name. The caller sets `records` and `status` and keeps owning them;
  * either may be NULL. The indexes `declared` and `freezes` must start as zeros. */
 struct policy {
 	const cJSON *records; /* the parsed jobs.json, which has the declarations */
 	const cJSON *status;  /* the parsed status.json, which has the freezes */
-	struct stems declared, freezes;
+	struct prefix_index declared, freezes;
 };
 
 /* Builds the indexes that speed up the policy's lookups, for a caller with many names. Call policy_finish() afterwards. */

@@ -34,14 +34,14 @@ void fetch_drop(struct cluster *cluster)
 	*fetch = (struct fetch){0};
 }
 
-void fetch_begin(struct cluster *cluster, const struct mark *mark)
+void fetch_begin(struct cluster *cluster, const struct checkpoint_ref *mark)
 {
 	struct fetch *fetch = &cluster->follower->fetch;
 
 	assert(mark->count && !fetch->count && !fetch->bytes.len);
 	fetch->piece = *mark;
 	fetch->window = FIRST_WINDOW;
-	part_key(cluster, &(struct mark){0}, 0, fetch->from);
+	part_key(cluster, &(struct checkpoint_ref){0}, 0, fetch->from);
 	retry_call_begin(cluster, &fetch->listing, 0);
 }
 
@@ -65,7 +65,7 @@ static int part_compare(const void *left, const void *right)
 /* Returns true if a part belongs to the checkpoint in hand, or may belong to one of its bases. */
 static bool part_is_wanted(const struct fetch *fetch, const struct part *part)
 {
-	const struct mark *piece = &fetch->piece;
+	const struct checkpoint_ref *piece = &fetch->piece;
 
 	if (part->count == piece->count)
 		return part->hash == piece->hash && part->size == piece->part_size;
@@ -226,7 +226,8 @@ void fetch_run(struct cluster *cluster)
 	char key[KEY_ROOM];
 
 	if (retry_call_is_due(cluster, &fetch->listing)) {
-		part_key(cluster, &(struct mark){.count = fetch->piece.count + 1}, 0, key);
+		part_key(
+			cluster, &(struct checkpoint_ref){.count = fetch->piece.count + 1}, 0, key);
 		call_send(cluster, &fetch->listing,
 			(struct etcd_call){.kind = ETCD_KEYS,
 				.key = fetch->from,
@@ -236,7 +237,7 @@ void fetch_run(struct cluster *cluster)
 	for (unsigned i = 0; i < fetch->count; i++) {
 		struct part_read *read = read_at(fetch, i);
 		const struct part *part = &read->part;
-		const struct mark mark = {
+		const struct checkpoint_ref mark = {
 			.count = part->count, .hash = part->hash, .part_size = part->size};
 
 		if (!retry_call_is_due(cluster, &read->retry_call))

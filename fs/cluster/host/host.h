@@ -246,8 +246,8 @@ void keys_init(struct cluster *cluster);
 void session_key(const struct cluster *cluster, const char *folder, struct session_id id,
 	char key[KEY_ROOM]);
 void entry_key(const struct cluster *cluster, uint64_t revision, uint64_t hash, char key[KEY_ROOM]);
-void part_key(
-	const struct cluster *cluster, const struct mark *mark, size_t offset, char key[KEY_ROOM]);
+void part_key(const struct cluster *cluster, const struct checkpoint_ref *mark, size_t offset,
+	char key[KEY_ROOM]);
 
 /* Writes into `key` the name of the etcd key for `epoch`. A host creates that key when it reports the restore of etcd
  * that begins this epoch. */
@@ -267,22 +267,22 @@ void etcd_id_put(const struct cluster *cluster, struct etcd_call *call, char roo
  * written. */
 bool etcd_id_differs(const struct etcd_reply *reply, uint64_t *restores);
 
-/* pointer.c */
+/* checkpoint_pointer.c */
 
 #define POINTER_ROOM (13 * 17 + 1)
 
 /* The checkpoint pointer: the value in etcd that names the newest checkpoint and an older one. etcd keeps all batches
  * since the older checkpoint, so that a host that was briefly offline misses no lines of the audit log. */
-struct pointer {
-	struct mark older, newer;
+struct checkpoint_pointer {
+	struct checkpoint_ref older, newer;
 	/* True if each batch after the checkpoint `newer` has its own etcd key, rather than being only an old revision
 	 * of the key "log". etcd's old revisions may then be compacted. */
 	bool complete;
 };
 
-/* These convert a checkpoint pointer to and from its text in etcd. pointer_read() returns false if the text is too short. */
-void pointer_write(const struct pointer *pointer, char text[POINTER_ROOM]);
-bool pointer_read(struct pointer *pointer, const struct etcd_reply *reply);
+/* These convert a checkpoint pointer to and from its text in etcd. checkpoint_pointer_read() returns false if the text is too short. */
+void checkpoint_pointer_write(const struct checkpoint_pointer *pointer, char text[POINTER_ROOM]);
+bool checkpoint_pointer_read(struct checkpoint_pointer *pointer, const struct etcd_reply *reply);
 
 /* entry.c */
 

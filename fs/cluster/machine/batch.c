@@ -30,7 +30,7 @@ void card_pack(struct pack *pack, struct host_card *card)
 	PACK(pack, card->ttl_ms);
 }
 
-void mark_pack(struct pack *pack, struct mark *mark)
+void checkpoint_ref_pack(struct pack *pack, struct checkpoint_ref *mark)
 {
 	PACK(pack, mark->revision);
 	PACK(pack, mark->count);
@@ -81,7 +81,7 @@ void batch_pack(struct pack *pack, struct batch *batch)
 	if (batch->kind == BATCH_GONE)
 		session_id_pack(pack, &batch->gone);
 	if (batch->kind == BATCH_STORED)
-		mark_pack(pack, &batch->stored);
+		checkpoint_ref_pack(pack, &batch->stored);
 	pack_bytes(pack, &batch->pins);
 	pack_bytes(pack, &batch->proposals);
 	tail_pack(pack, batch);

@@ -48,7 +48,7 @@ struct report {
 /* Identifies a checkpoint in etcd. The checkpoint has the state after the first `count` batches. `revision` is the etcd
  * revision of the last of these batches, and `seq` is the number of the last audit line. `size` and `hash` describe the
  * checkpoint's bytes. If `count` is 0, the mark stands for the empty initial state, which is not stored. */
-struct mark {
+struct checkpoint_ref {
 	uint64_t revision, count, seq, size, hash;
 	/* The checkpoint is stored in parts of this many bytes. Each part's etcd key includes the size, so parts of
 	 * different sizes never mix. */
@@ -76,8 +76,8 @@ struct batch {
 	/* BATCH_JOIN: the sender's epoch, a number that rises with each restore of etcd from a backup. A value above the
 	 * cluster's epoch reports a new restore. */
 	uint32_t epoch;
-	struct session_id gone; /* BATCH_GONE: the session to end */
-	struct mark stored;     /* BATCH_STORED: the checkpoint that is now in etcd */
+	struct session_id gone;       /* BATCH_GONE: the session to end */
+	struct checkpoint_ref stored; /* BATCH_STORED: the checkpoint that is now in etcd */
 	/* The numbers of the removed files that the sender still has open. The cluster keeps these files until no host
 	 * lists them. */
 	struct bytes pins;
@@ -94,7 +94,7 @@ struct batch {
 void batch_pack(struct pack *pack, struct batch *batch);
 void session_id_pack(struct pack *pack, struct session_id *id);
 void card_pack(struct pack *pack, struct host_card *card);
-void mark_pack(struct pack *pack, struct mark *mark);
+void checkpoint_ref_pack(struct pack *pack, struct checkpoint_ref *mark);
 void report_pack(struct pack *pack, struct report *report);
 
 /* Records in an encoded batch how long ago it was built (batch::waited_ms), so that a retry does not carry an outdated

@@ -19,7 +19,7 @@
 
 struct delta {
 	uint64_t floor;
-	struct mark base;
+	struct checkpoint_ref base;
 };
 
 /* The newest attributes of a file, while a series is read. */
@@ -35,7 +35,7 @@ static void delta_pack(struct pack *pack, struct delta *delta)
 {
 	pack_number(pack, 0, 0);
 	PACK(pack, delta->floor);
-	mark_pack(pack, &delta->base);
+	checkpoint_ref_pack(pack, &delta->base);
 }
 
 static void attributes_pack(struct pack *pack, struct record *record, struct stamp *stamp)
@@ -66,7 +66,7 @@ static void attributes_write(const struct series *series, const struct node *nod
 	struct record record;
 
 	node_record(node, &record);
-	attributes_pack(&pack, &record, &trace_find(series, node->number)->stamp);
+	attributes_pack(&pack, &record, &file_delta_span_find(series, node->number)->stamp);
 	list_each(item, following, &node->names) {
 		struct dentry *entry = container_of(item, struct dentry, same);
 
@@ -104,7 +104,7 @@ void delta_write(const struct machine *machine, struct text *out)
 {
 	const struct series *series = &machine->series;
 	const struct stored *base = series_base(series);
-	struct delta delta = {series->floor, base ? base->mark : (struct mark){0}};
+	struct delta delta = {series->floor, base ? base->mark : (struct checkpoint_ref){0}};
 	struct pack pack = {.out = out};
 	struct text scratch = {0};
 
@@ -122,7 +122,7 @@ bool is_delta(struct bytes checkpoint)
 	return checkpoint.len && checkpoint.data[0] == 0;
 }
 
-struct mark delta_base(struct bytes bytes, uint64_t *floor)
+struct checkpoint_ref delta_base(struct bytes bytes, uint64_t *floor)
 {
 	struct pack pack = pack_reader(bytes);
 	struct delta delta = {0};
@@ -130,7 +130,7 @@ struct mark delta_base(struct bytes bytes, uint64_t *floor)
 	delta_pack(&pack, &delta);
 	if (!*floor)
 		*floor = delta.floor;
-	return !pack.bad && delta.base.count >= *floor ? delta.base : (struct mark){0};
+	return !pack.bad && delta.base.count >= *floor ? delta.base : (struct checkpoint_ref){0};
 }
 
 /* Reads the next file, up to its ranges. Returns false after the last one. */
@@ -187,7 +187,7 @@ static bool bases_scan(struct reading *reading, struct bytes last, struct bytes 
 {
 	uint64_t floor = 0;
 
-	for (struct mark base; (base = delta_base(last, &floor)).count;) {
+	for (struct checkpoint_ref base; (base = delta_base(last, &floor)).count;) {
 		if (base.size > bases.len)
 			return false;
 		last = (struct bytes){bases.data, base.size};
@@ -277,7 +277,7 @@ static bool file_create(struct reading *reading, const struct image *image)
 
 	if (image_open(image, &record, &stamp).bad || record.change.size > reading->room ||
 		engine_replay(machine->engine, &record) != OK ||
-		!trace_stamp(&machine->series, image->number, stamp))
+		!file_delta_span_stamp(&machine->series, image->number, stamp))
 		return false;
 	struct node *node = node_find(machine->engine, image->number);
 

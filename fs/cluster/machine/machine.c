@@ -22,7 +22,7 @@ struct machine *machine_create(void)
 	machine->fx->n_records = machine->fx->n_answers = machine->fx->n_paths = 0;
 	machine->now.mono_ns = machine->now.boot_ns = MS;
 	chain_init(&machine->chain);
-	traces_init(&machine->series);
+	file_delta_spans_init(&machine->series);
 	machine_begin_epoch(machine, 0);
 	return machine;
 }
@@ -42,7 +42,7 @@ void machine_destroy(struct machine *machine)
 	text_finish(&machine->line);
 	array_finish(&machine->series.ranges);
 	array_finish(&machine->series.stored);
-	traces_finish(&machine->series);
+	file_delta_spans_finish(&machine->series);
 	engine_destroy(machine->engine);
 	free(machine->fx);
 	free(machine);

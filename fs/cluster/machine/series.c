@@ -40,10 +40,10 @@ static void range_add(struct machine *machine, struct dirty range)
 
 void series_touch(struct machine *machine, uint64_t number, uint64_t from, uint64_t to)
 {
-	const struct trace *trace = trace_find(&machine->series, number);
+	const struct file_delta_span *span = file_delta_span_find(&machine->series, number);
 
-	if (trace && trace->summed && from < trace->summed->len)
-		trace->summed->len = 0;
+	if (span && span->summed && from < span->summed->len)
+		span->summed->len = 0;
 	if (rules_of(machine)->deltas)
 		range_add(machine, (struct dirty){number, from, to});
 }
@@ -79,7 +79,8 @@ void series_note(struct machine *machine, const struct record *record)
 	if (record->kind != RECORD_CREATE)
 		return;
 	range_add(machine, (struct dirty){change->node, 0, change->size});
-	machine->starved |= !trace_stamp(&machine->series, change->node, stamp_now(machine));
+	machine->starved |=
+		!file_delta_span_stamp(&machine->series, change->node, stamp_now(machine));
 }
 
 /* Each delta has all sessions too, and files may keep thousands of ended ones in the table. */
@@ -123,13 +124,13 @@ static int range_compare(const void *left, const void *right)
 	return a->from < b->from ? -1 : a->from > b->from;
 }
 
-/* Cuts a range off at the end of its file. Drops the trace of a file that is gone. */
+/* Cuts a range off at the end of its file. Drops the delta span of a file that is gone. */
 static void range_clip(struct machine *machine, struct dirty *range)
 {
 	const struct node *node = node_find(machine->engine, range->number);
 
 	if (!node)
-		trace_drop(&machine->series, range->number);
+		file_delta_span_drop(&machine->series, range->number);
 	if (node && range->to > node->size)
 		range->to = node->size;
 	if (!node || range->from >= range->to)
@@ -169,7 +170,7 @@ static void all_take(struct machine *machine)
 		node = node_after(machine->engine, node->number)) {
 		range_add(machine, (struct dirty){node->number, 0, node->size});
 		machine->starved |=
-			!trace_stamp(&machine->series, node->number, stamp_now(machine));
+			!file_delta_span_stamp(&machine->series, node->number, stamp_now(machine));
 	}
 }
 
@@ -189,7 +190,7 @@ static uint64_t file_take(struct machine *machine, const struct node *node, uint
 
 	range_add(machine, (struct dirty){node->number, from, to});
 	if (from == 0) {
-		trace_stamp(series, node->number, series->moving.began);
+		file_delta_span_stamp(series, node->number, series->moving.began);
 		series->moving.number = 0;
 	}
 	return to - from + FILE_WORK;
@@ -201,12 +202,11 @@ static void oldest_take(struct machine *machine)
 	const uint64_t allowed = 2 * files_cost(machine) + machine->checkpoint_work;
 	const uint64_t most = machine->checkpoint.work;
 	const struct series *series = &machine->series;
-	const struct trace *trace;
+	const struct file_delta_span *span;
 
-	for (uint64_t taken = 0; taken < most && (trace = trace_oldest(series)) &&
-		series->cost - trace->stamp.cost > allowed;)
-		taken +=
-			file_take(machine, node_find(machine->engine, trace->number), most - taken);
+	for (uint64_t taken = 0; taken < most && (span = file_delta_span_oldest(series)) &&
+		series->cost - span->stamp.cost > allowed;)
+		taken += file_take(machine, node_find(machine->engine, span->number), most - taken);
 }
 
 /* Rule "delta". */
@@ -221,13 +221,14 @@ void series_seal(struct machine *machine, bool whole)
 	else
 		oldest_take(machine);
 	ranges_merge(machine);
-	series->floor = trace_oldest(series) ? trace_oldest(series)->stamp.count : machine->count;
+	series->floor = file_delta_span_oldest(series) ? file_delta_span_oldest(series)->stamp.count
+						       : machine->count;
 	series->work += machine->checkpoint.work;
 	series->files = files_cost(machine);
 }
 
 /* Rule "delta". */
-void series_store(struct machine *machine, const struct mark *mark)
+void series_store(struct machine *machine, const struct checkpoint_ref *mark)
 {
 	struct series *series = &machine->series;
 	const struct stored stored = {

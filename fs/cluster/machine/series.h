@@ -28,18 +28,18 @@ struct stamp {
 };
 
 /* Records for one file how far back a host must read the deltas to get the whole file. */
-struct trace {
+struct file_delta_span {
 	struct tree_node by_number, by_stamp;
 	uint64_t number;
 	/* Together, the deltas from this point on contain the whole file. */
 	struct stamp stamp;
-	/* Cached checksum of the file's first bytes, or NULL. The trace owns it, and it is not replicated. */
+	/* Cached checksum of the file's first bytes, or NULL. The span owns it, and it is not replicated. */
 	struct chain_prefix *summed;
 };
 
 /* A delta that has been stored in etcd, as announced by a batch of the kind BATCH_STORED. */
 struct stored {
-	struct mark mark;
+	struct checkpoint_ref mark;
 	/* The values of series::floor, series::work and the cluster's time when this delta was computed. */
 	uint64_t floor, work, time_ns;
 };
@@ -59,7 +59,7 @@ struct series {
 	uint64_t work;
 	uint64_t files; /* estimated bytes of all files when the last delta was computed */
 	uint64_t cost;  /* total bytes of all deltas ever stored, plus a fixed overhead for each */
-	/* The struct trace of each file, indexed by file number and by age. The series owns the traces. */
+	/* The struct file_delta_span of each file, indexed by file number and by age. The series owns the spans. */
 	struct tree by_number, by_stamp;
 	struct {
 		/* `number` is the file. Its first `left` bytes have yet to be stored again, since the copying starts at
@@ -76,27 +76,27 @@ static inline void stamp_pack(struct pack *pack, struct stamp *stamp)
 	PACK(pack, stamp->cost);
 }
 
-/* trace.c */
+/* file_delta_span.c */
 
-/* traces_init() sets up the empty indexes of the per-file records (struct trace). traces_finish() frees all the records. */
-void traces_init(struct series *series);
-void traces_finish(struct series *series);
+/* file_delta_spans_init() sets up the empty indexes of the per-file records (struct file_delta_span). file_delta_spans_finish() frees all the records. */
+void file_delta_spans_init(struct series *series);
+void file_delta_spans_finish(struct series *series);
 
-/* trace_find() returns the record of the file `number`. trace_oldest() returns the record of the file that was stored
+/* file_delta_span_find() returns the record of the file `number`. file_delta_span_oldest() returns the record of the file that was stored
  * in full longest ago. Both return NULL if there is no such record. */
-struct trace *trace_find(const struct series *series, uint64_t number);
-struct trace *trace_oldest(const struct series *series);
+struct file_delta_span *file_delta_span_find(const struct series *series, uint64_t number);
+struct file_delta_span *file_delta_span_oldest(const struct series *series);
 
-/* Records that the deltas from `stamp` on contain the whole of the file `number`. Creates the file's struct trace if
+/* Records that the deltas from `stamp` on contain the whole of the file `number`. Creates the file's struct file_delta_span if
  * needed. Returns false if out of memory. */
-bool trace_stamp(struct series *series, uint64_t number, struct stamp stamp);
+bool file_delta_span_stamp(struct series *series, uint64_t number, struct stamp stamp);
 
-/* Frees the struct trace of the file `number`, if the file has one. */
-void trace_drop(struct series *series, uint64_t number);
+/* Frees the struct file_delta_span of the file `number`, if the file has one. */
+void file_delta_span_drop(struct series *series, uint64_t number);
 
 /* Computes the checksum of a file's contents into `sum`. If the file has only grown since its last checksum, hashes
  * only the new bytes. */
-void trace_sum(struct machine *machine, const struct node *node, char sum[CHAIN_HEX + 1]);
+void file_delta_span_sum(struct machine *machine, const struct node *node, char sum[CHAIN_HEX + 1]);
 
 /* series.c */
 
@@ -119,7 +119,7 @@ uint64_t series_distance(const struct machine *machine);
 void series_seal(struct machine *machine, bool whole);
 
 /* Records that the delta `mark` is now stored in etcd. Does nothing unless it is the last delta that was computed. */
-void series_store(struct machine *machine, const struct mark *mark);
+void series_store(struct machine *machine, const struct checkpoint_ref *mark);
 
 /* Returns the newest stored delta, on which the next delta builds. Returns NULL if none is stored yet. */
 const struct stored *series_base(const struct series *series);
@@ -146,7 +146,7 @@ bool is_delta(struct bytes checkpoint);
 /* Returns the mark of the next older delta that a load must read after `delta`. The mark's count is 0 if the load needs
  * no more. `*floor` is the batch number of the oldest delta needed. Pass 0 with the newest delta, and this function
  * sets it. */
-struct mark delta_base(struct bytes delta, uint64_t *floor);
+struct checkpoint_ref delta_base(struct bytes delta, uint64_t *floor);
 
 /* Restores all files from a chain of deltas into a new machine. `pack` reads the newest delta, and ends up just past
  * that delta's files. `bases` has the older deltas, newest first. */

@@ -210,7 +210,7 @@ static void series_pack(struct pack *pack, struct series *series)
 	}
 	array_pack(pack, &series->stored);
 	array_each(stored, &series->stored) {
-		mark_pack(pack, &stored->mark);
+		checkpoint_ref_pack(pack, &stored->mark);
 		PACK(pack, stored->floor);
 		PACK(pack, stored->work);
 		PACK(pack, stored->time_ns);
@@ -218,11 +218,11 @@ static void series_pack(struct pack *pack, struct series *series)
 }
 
 /* Returns true if the loaded files are those of the series. The engine's saved state must not bring further ones. */
-static bool files_are_traced(const struct machine *machine)
+static bool files_have_spans(const struct machine *machine)
 {
 	for (const struct node *node = node_after(machine->engine, NODE_ROOTS); node;
 		node = node_after(machine->engine, node->number))
-		if (!trace_find(&machine->series, node->number))
+		if (!file_delta_span_find(&machine->series, node->number))
 			return false;
 	return true;
 }
@@ -307,5 +307,5 @@ bool machine_load(struct machine *machine, struct bytes bytes, struct bytes base
 	if (delta)
 		machine->series.files = files_cost(machine);
 	return !pack.bad && delta == rules_of(machine)->deltas &&
-		(!delta || files_are_traced(machine));
+		(!delta || files_have_spans(machine));
 }

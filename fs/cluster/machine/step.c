@@ -63,7 +63,7 @@ static void record_do(struct machine *machine, struct record *record)
 		const struct node *node = node_find(machine->engine, record->change.node);
 		char sum[CHAIN_HEX + 1];
 
-		trace_sum(machine, node, sum);
+		file_delta_span_sum(machine, node, sum);
 		memcpy(record->change.sum, sum, sizeof(record->change.sum) - 1);
 	}
 	line_add(machine, record);

@@ -11,7 +11,7 @@ void committer_init(struct cluster *cluster)
 	join->newcomer = cluster->config.logged.seq == 0;
 	join->lost_ns = cluster->now.boot_ns;
 	cluster->committer->flight.most = SIZE_MAX;
-	authorship_init(cluster);
+	clone_detector_init(cluster);
 }
 
 void committer_finish(struct cluster *cluster)

@@ -27,7 +27,7 @@ void own_run(struct cluster *cluster);
 /* Returns how many sessions this server has lost. */
 uint64_t own_losses(const struct cluster *cluster);
 
-/* authorship.c */
+/* clone_detector.c */
 
 /* Returns true if another copy of this machine has built the last batch of `session`, which must have this host's mount
  * id. The session's outcomes are then the other copy's. */
@@ -35,7 +35,7 @@ bool session_is_usurped(const struct cluster *cluster, const struct session *ses
 
 /* If `machine` shows that another copy of this machine uses this host's mount id, gives up all holds and takes new ids.
  * Call this after each batch and after a load, before anything else looks at this host's session. */
-void authorship_check(struct cluster *cluster, const struct machine *machine);
+void clone_detector_check(struct cluster *cluster, const struct machine *machine);
 
 /* join.c */
 

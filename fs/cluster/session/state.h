@@ -64,7 +64,7 @@ struct flight {
 };
 
 /* What this host remembers of the last batch that it has built, to tell it from a batch of a copy of this machine. */
-struct authorship {
+struct clone_detector {
 	uint32_t ordinal; /* of the batch's session */
 	uint64_t serial;
 	/* True if the previous server may have built a batch with the same serial number, so that any batch is accepted. */
@@ -118,20 +118,20 @@ struct gone {
 struct committer {
 	struct join join;
 	struct flight flight;
-	struct authorship authorship;
+	struct clone_detector clone_detector;
 	struct own_beat beat;
 	struct load_beat load_beat;
 	struct beat_scan beat_scan;
 	struct gone gone;
 };
 
-/* authorship.c */
+/* clone_detector.c */
 
 /* Makes a new server trust all batches that its predecessors may have built. */
-void authorship_init(struct cluster *cluster);
+void clone_detector_init(struct cluster *cluster);
 
 /* Gives a new `batch` a random mark, and remembers it as this host's batch with the serial number `serial`. */
-void authorship_sign(struct cluster *cluster, struct batch *batch, uint64_t serial);
+void clone_detector_sign(struct cluster *cluster, struct batch *batch, uint64_t serial);
 
 /* join.c */
 

@@ -104,9 +104,9 @@ static void checkpoint_compute(struct cluster *cluster, const struct session *se
 	writer->done = 0;
 	writer->confirmed = false;
 	writer->pointer.complete = complete;
-	writer->pointer.newer =
-		(struct mark){(uint64_t)machine->revision, machine->count, machine->chain.head.seq,
-			bytes.len, writer->computed, part_size_of(cluster, bytes.len)};
+	writer->pointer.newer = (struct checkpoint_ref){(uint64_t)machine->revision, machine->count,
+		machine->chain.head.seq, bytes.len, writer->computed,
+		part_size_of(cluster, bytes.len)};
 	step_begin(cluster, STORE_PARTS);
 }
 
@@ -117,7 +117,7 @@ static void switch_end(struct cluster *cluster)
 }
 
 /* The watch may be faster than the reply to the switch. */
-static void stored_note(struct cluster *cluster, const struct mark *mark)
+static void stored_note(struct cluster *cluster, const struct checkpoint_ref *mark)
 {
 	const struct writer *writer = &cluster->upkeep->writer;
 
@@ -151,7 +151,7 @@ void checkpoint_note(struct cluster *cluster, const struct session *sender,
 void checkpoint_shrink(struct cluster *cluster)
 {
 	struct writer *writer = &cluster->upkeep->writer;
-	struct mark *mark = &writer->pointer.newer;
+	struct checkpoint_ref *mark = &writer->pointer.newer;
 
 	if (writer->step != STORE_PARTS || mark->part_size < 2 * LEAST_PART)
 		return;
@@ -174,7 +174,7 @@ static size_t part_len(const struct cluster *cluster)
 static void part_send(struct cluster *cluster)
 {
 	struct writer *writer = &cluster->upkeep->writer;
-	const struct mark *mark = &writer->pointer.newer;
+	const struct checkpoint_ref *mark = &writer->pointer.newer;
 	const size_t done = writer->done;
 	struct etcd_call call = txn_guarded(cluster);
 	char key[KEY_ROOM], before[KEY_ROOM];
@@ -196,17 +196,17 @@ static void part_send(struct cluster *cluster)
 static void switch_send(struct cluster *cluster)
 {
 	struct writer *writer = &cluster->upkeep->writer;
-	const struct mark *mark = &writer->pointer.newer;
+	const struct checkpoint_ref *mark = &writer->pointer.newer;
 	struct batch batch = {.kind = BATCH_STORED, .stored = *mark};
 	struct etcd_call call = txn_guarded(cluster);
 	char value[POINTER_ROOM], last[KEY_ROOM], from[KEY_ROOM], to[KEY_ROOM];
 	struct text bytes = {0};
 	struct entry_room room;
 
-	pointer_write(&writer->pointer, value);
+	checkpoint_pointer_write(&writer->pointer, value);
 	part_key(cluster, mark, (mark->size - 1) / mark->part_size * mark->part_size, last);
-	part_key(cluster, &(struct mark){0}, 0, from);
-	part_key(cluster, &(struct mark){.count = writer->floor}, 0, to);
+	part_key(cluster, &(struct checkpoint_ref){0}, 0, from);
+	part_key(cluster, &(struct checkpoint_ref){.count = writer->floor}, 0, to);
 	call.changes[0] = (struct etcd_change){
 		.key = cluster->pointer_key, .value = value, .len = strlen(value)};
 	if (writer->floor)
@@ -244,7 +244,8 @@ void checkpoint_run(struct cluster *cluster)
 
 /* Returns the revision of an earlier checkpoint. It may have been counted by a member with higher revisions, but each batch since
  * has taken one. Rule "search". */
-static uint64_t revision_of(const struct mark *earlier, const struct mark *newest)
+static uint64_t revision_of(
+	const struct checkpoint_ref *earlier, const struct checkpoint_ref *newest)
 {
 	const uint64_t batches = MIN(newest->count - earlier->count, newest->revision);
 
@@ -252,12 +253,12 @@ static uint64_t revision_of(const struct mark *earlier, const struct mark *newes
 }
 
 /* Chooses the pointer's older checkpoint, and what stays in etcd. `found` is the pointer so far. */
-static void older_choose(struct cluster *cluster, const struct pointer *found)
+static void older_choose(struct cluster *cluster, const struct checkpoint_pointer *found)
 {
 	struct writer *writer = &cluster->upkeep->writer;
 	const struct stored *older = series_behind(cluster->machine, REACH_OLDER);
 	const struct stored *kept = series_behind(cluster->machine, REACH_KEPT);
-	struct pointer *own = &writer->pointer;
+	struct checkpoint_pointer *own = &writer->pointer;
 
 	writer->span = writer->delta ? own->newer.revision - found->newer.revision : 0;
 	if (!writer->delta) {
@@ -288,8 +289,8 @@ static bool has_time(const struct cluster *cluster)
 void checkpoint_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	struct writer *writer = &cluster->upkeep->writer;
-	const struct mark *own = &writer->pointer.newer;
-	struct pointer found = {.older = *own, .newer = *own};
+	const struct checkpoint_ref *own = &writer->pointer.newer;
+	struct checkpoint_pointer found = {.older = *own, .newer = *own};
 
 	if (writer->step == STORE_PARTS) {
 		writer->done += part_len(cluster);
@@ -297,7 +298,7 @@ void checkpoint_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		retry_call_begin(cluster, &writer->retry_call, has_time(cluster) ? YIELD_NS : 0);
 	} else if (writer->step == STORE_SWITCH) {
 		switch_end(cluster);
-	} else if (!pointer_read(&found, reply) || found.newer.count < own->count) {
+	} else if (!checkpoint_pointer_read(&found, reply) || found.newer.count < own->count) {
 		older_choose(cluster, &found);
 		writer->version = reply->version;
 		step_begin(cluster, STORE_SWITCH);

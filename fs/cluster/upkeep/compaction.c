@@ -38,9 +38,9 @@ void compaction_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	struct compaction *compaction = &cluster->upkeep->compaction;
 	const int name_len = (int)reply->key_len - (int)strlen(POINTERS);
-	struct pointer least;
+	struct checkpoint_pointer least;
 
-	if (compaction->floor || !pointer_read(&least, reply)) {
+	if (compaction->floor || !checkpoint_pointer_read(&least, reply)) {
 		look_later(cluster);
 		return;
 	}

@@ -31,7 +31,7 @@ void log_trim_begin(struct cluster *cluster)
 	struct writer *writer = &cluster->upkeep->writer;
 	struct log_trim *trim = &cluster->upkeep->trim;
 
-	pointer_write(&writer->pointer, trim->pointer);
+	checkpoint_pointer_write(&writer->pointer, trim->pointer);
 	trim->revision = writer->kept;
 	trim->margin = FIRST_MARGIN;
 	trim->slices = MIN(writer->span / SLICE, SLICES_MAX);

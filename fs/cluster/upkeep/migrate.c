@@ -7,7 +7,7 @@
  * compacted. */
 #include "fs/cluster/upkeep/state.h"
 
-void migration_begin(struct cluster *cluster, const struct pointer *pointer)
+void migration_begin(struct cluster *cluster, const struct checkpoint_pointer *pointer)
 {
 	const uint64_t covered = pointer->newer.count;
 
@@ -35,7 +35,7 @@ void migration_end(struct cluster *cluster)
 
 /* The host that was to store the last checkpoint of the migration may have failed. That needs another checkpoint, but no new
  * reports, which idle hosts would not send. */
-bool migration_compare(struct cluster *cluster, const struct pointer *pointer)
+bool migration_compare(struct cluster *cluster, const struct checkpoint_pointer *pointer)
 {
 	struct migration *migration = &cluster->upkeep->migration;
 

@@ -20,7 +20,7 @@ struct writer {
 	struct retry_call retry_call;
 	struct text bytes;
 	size_t done; /* how many of `bytes` are stored so far */
-	struct pointer pointer;
+	struct checkpoint_pointer pointer;
 	/* The checkpoint pointer's version in etcd when this host read it. The update fails if another host has changed it
 	 * since. */
 	int64_t version;
@@ -133,7 +133,7 @@ void quota_run(struct cluster *cluster);
 /* Updates the migration's progress from the cluster's checkpoint pointer. Returns true if the pointer can be trusted to say
  * which history is needed. Returns false if the pointer says that none is, but this host has seen a batch after the newest
  * checkpoint that exists only in the history. */
-bool migration_compare(struct cluster *cluster, const struct pointer *pointer);
+bool migration_compare(struct cluster *cluster, const struct checkpoint_pointer *pointer);
 
 /* Returns true if a checkpoint made now would finish the migration, because every live host has switched to storing each
  * batch under its own key. */

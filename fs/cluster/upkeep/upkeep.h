@@ -48,7 +48,7 @@ uint64_t checkpoint_hash(const struct cluster *cluster);
 
 /* Initializes the state of the migration from rules version 1, which kept batches only in etcd's old revisions. Call
  * this with the checkpoint pointer just loaded from etcd, which says whether those revisions are still needed. */
-void migration_begin(struct cluster *cluster, const struct pointer *pointer);
+void migration_begin(struct cluster *cluster, const struct checkpoint_pointer *pointer);
 
 /* Notes whether batch number `count` may exist only as an old revision in etcd, which a compaction would delete.
  * `has_entry` is true if the batch is also stored under a separate key. `before` is the rules that were in force before

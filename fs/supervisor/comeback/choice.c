@@ -4,10 +4,10 @@
 #include <errno.h>
 #include <string.h>
 
-/* Returns true if `found` may have served the mount point since survey::own did. */
-static bool is_newer(const struct survey *survey, const struct contender *found)
+/* Returns true if `found` may have served the mount point since state_dir_scan::own did. */
+static bool is_newer(const struct state_dir_scan *scan, const struct candidate_dir *found)
 {
-	const int64_t own_ns = survey->own.match == MARK_OTHER ? 0 : survey->own.since_ns;
+	const int64_t own_ns = scan->own.match == MARK_OTHER ? 0 : scan->own.since_ns;
 
 	if (found->noted)
 		return true;
@@ -18,7 +18,8 @@ static bool is_newer(const struct survey *survey, const struct contender *found)
 /* Returns true if no daemon has used `copy` since it was copied from `original`. Both then have the same signature and options,
  * and the copy's lock file was changed later. But the unit's own directory is never the copy: it may have been restored from
  * the other one. */
-static bool is_untouched_copy(const struct contender *copy, const struct contender *original)
+static bool is_untouched_copy(
+	const struct candidate_dir *copy, const struct candidate_dir *original)
 {
 	if (copy->of_unit || !copy->trace.changed_ns ||
 		memcmp(copy->trace.text, original->trace.text, sizeof(copy->trace.text)) != 0)
@@ -27,9 +28,10 @@ static bool is_untouched_copy(const struct contender *copy, const struct contend
 }
 
 /* `latest` has the last directory for each kind of mark. */
-static void latest_offer(const struct contender *latest[MARK_MATCHES], const struct contender *next)
+static void latest_offer(
+	const struct candidate_dir *latest[MARK_MATCHES], const struct candidate_dir *next)
 {
-	const struct contender **last = &latest[next->match];
+	const struct candidate_dir **last = &latest[next->match];
 
 	if (*last && is_untouched_copy(next, *last))
 		return;
@@ -37,25 +39,25 @@ static void latest_offer(const struct contender *latest[MARK_MATCHES], const str
 		*last = next;
 }
 
-const struct contender *choice_latest(const struct survey *survey)
+const struct candidate_dir *choice_latest(const struct state_dir_scan *scan)
 {
-	const struct contender *latest[MARK_MATCHES] = {0}, *best = NULL;
+	const struct candidate_dir *latest[MARK_MATCHES] = {0}, *best = NULL;
 
-	if (survey->own.noted || survey->own.since_ns)
-		latest_offer(latest, &survey->own);
-	array_each(found, &survey->found)
-		if (is_newer(survey, found))
+	if (scan->own.noted || scan->own.since_ns)
+		latest_offer(latest, &scan->own);
+	array_each(found, &scan->found)
+		if (is_newer(scan, found))
 			latest_offer(latest, found);
 	for (int match = MARK_OURS; !best && match >= MARK_OTHER; match--)
 		best = latest[match];
-	const struct contender *unmarked = latest[MARK_NONE];
+	const struct candidate_dir *unmarked = latest[MARK_NONE];
 
 	if (unmarked && (!best || best->match == MARK_OTHER || unmarked->since_ns > best->since_ns))
 		return unmarked;
 	return best;
 }
 
-enum search_outcome choice_of_search(const struct contender *latest)
+enum search_outcome choice_of_search(const struct candidate_dir *latest)
 {
 	if (!latest || latest->match > MARK_UNCERTAIN)
 		return SEARCH_JUDGE;
@@ -158,45 +160,45 @@ struct choice_verdict choice_judge(const struct choice_facts *facts)
 	return verdict;
 }
 
-bool choice_is_abandoned(const struct survey *survey, const struct contender *found)
+bool choice_is_abandoned(const struct state_dir_scan *scan, const struct candidate_dir *found)
 {
-	return found->match != MARK_OTHER && is_newer(survey, found);
+	return found->match != MARK_OTHER && is_newer(scan, found);
 }
 
 /* Returns true if a mount with another directory could grant a lock of `found` again. */
-static bool may_have_locks(const struct contender *found, const char *cluster)
+static bool may_have_locks(const struct candidate_dir *found, const char *cluster)
 {
-	const struct stock *stock = &found->stock;
+	const struct remaining_locks *remaining = &found->remaining;
 
 	if (*found->state.cluster)
 		return !both_are(cluster, found->state.cluster);
-	if (stock->kind == STOCK_SHUT)
-		return stock->err != ENOENT && stock->err != ENOTDIR;
-	return stock->kind == STOCK_IN_USE || stock->err != 0 ||
-		stock->live.holders + stock->live.freezes > 0;
+	if (remaining->kind == REMAINING_SHUT)
+		return remaining->err != ENOENT && remaining->err != ENOTDIR;
+	return remaining->kind == REMAINING_IN_USE || remaining->err != 0 ||
+		remaining->live.holders + remaining->live.freezes > 0;
 }
 
-const struct contender *choice_abandoned(
-	const struct survey *survey, const char *cluster, bool *refused)
+const struct candidate_dir *choice_abandoned(
+	const struct state_dir_scan *scan, const char *cluster, bool *refused)
 {
-	const struct contender *first = NULL;
+	const struct candidate_dir *first = NULL;
 
 	*refused = false;
-	array_each(found, &survey->found) {
-		if (!choice_is_abandoned(survey, found))
+	array_each(found, &scan->found) {
+		if (!choice_is_abandoned(scan, found))
 			continue;
 		if ((*refused = may_have_locks(found, cluster)))
 			return found;
-		if (!first && strcmp(found->state.path, survey->own.state.path) != 0)
+		if (!first && strcmp(found->state.path, scan->own.state.path) != 0)
 			first = found;
 	}
 	return first;
 }
 
-const struct contender *choice_neighbour(const struct survey *survey)
+const struct candidate_dir *choice_neighbour(const struct state_dir_scan *scan)
 {
-	array_each(found, &survey->found)
-		if (found->match == MARK_OTHER && is_newer(survey, found))
+	array_each(found, &scan->found)
+		if (found->match == MARK_OTHER && is_newer(scan, found))
 			return found;
 	return NULL;
 }

@@ -1,9 +1,9 @@
-/* Makes every decision of a comeback from the facts of past.h. It does no I/O. README.md has the rules in words. */
+/* Makes every decision of a comeback from the facts of choice_types.h. It does no I/O. README.md has the rules in words. */
 #ifndef FS_CHOICE_H
 #define FS_CHOICE_H
 
 #include "core/base/loss.h"
-#include "past.h"
+#include "choice_types.h"
 
 /* How the state directory of the new mount is chosen. */
 enum state_choice {
@@ -48,12 +48,12 @@ enum search_outcome {
 	SEARCH_ASK,   /* it refuses, because only the user knows whose the result is */
 };
 
-/* Returns the directory that served the mount point last, which may be survey::own, or NULL. With a shared home it prefers this
+/* Returns the directory that served the mount point last, which may be state_dir_scan::own, or NULL. With a shared home it prefers this
  * machine's directories, then those whose machine is uncertain, then those of other machines. */
-const struct contender *choice_latest(const struct survey *survey);
+const struct candidate_dir *choice_latest(const struct state_dir_scan *scan);
 
 /* `latest` is the result of choice_latest(). */
-enum search_outcome choice_of_search(const struct contender *latest);
+enum search_outcome choice_of_search(const struct candidate_dir *latest);
 
 /* Returns true if a directory with this mark counts as this machine's. */
 bool choice_is_local(enum mark_match match);
@@ -70,16 +70,16 @@ bool choice_heeds_note(const struct choice_facts *facts, const char *path);
 /* Returns the verdict for a mount that is about to start. It never refuses. */
 struct choice_verdict choice_judge(const struct choice_facts *facts);
 
-/* Returns true if serving survey::own would abandon `found`, which has served the mount point on this machine since. */
-bool choice_is_abandoned(const struct survey *survey, const struct contender *found);
+/* Returns true if serving state_dir_scan::own would abandon `found`, which has served the mount point on this machine since. */
+bool choice_is_abandoned(const struct state_dir_scan *scan, const struct candidate_dir *found);
 
 /* Returns the abandoned directory that a plain loktfs must name, or NULL. Sets `refused` if that directory may still have locks.
- * `cluster` is the value of cluster=, or NULL. Each abandoned directory needs its contender::stock. */
-const struct contender *choice_abandoned(
-	const struct survey *survey, const char *cluster, bool *refused);
+ * `cluster` is the value of cluster=, or NULL. Each abandoned directory needs its candidate_dir::remaining. */
+const struct candidate_dir *choice_abandoned(
+	const struct state_dir_scan *scan, const char *cluster, bool *refused);
 
 /* Returns a directory with which another machine serves the same mount point, or NULL. */
-const struct contender *choice_neighbour(const struct survey *survey);
+const struct candidate_dir *choice_neighbour(const struct state_dir_scan *scan);
 
 /* Returns true if the notes say that the likely directory has had a single host's log. Sets `noted` to the note of how far that
  * log had come, or to NULL if only the directory's path was noted, as by version 0.2.0. */

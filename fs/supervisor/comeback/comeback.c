@@ -18,11 +18,11 @@
 #include "note_places.h"
 #include "notes_read.h"
 #include "notes_write.h"
-#include "survey.h"
-#include "telling.h"
+#include "state_dir_scan.h"
+#include "choice_message.h"
 
 /* The facts for choice_judge(), with the strings that they point to. */
-struct hearing {
+struct choice_input {
 	struct choice_facts facts;
 	struct named_state noted, latest;
 };
@@ -35,59 +35,59 @@ static void spelling_match(char path[PATH_MAX], const char *other)
 }
 
 /* Adds the directory that the notes name, if it counts. */
-static void noted_hear(struct hearing *hearing, const struct options *options)
+static void noted_hear(struct choice_input *input, const struct options *options)
 {
-	const char *likely = hearing->facts.latest.path ? hearing->latest.path : options->state;
-	struct named_state *noted = &hearing->noted;
+	const char *likely = input->facts.latest.path ? input->latest.path : options->state;
+	struct named_state *noted = &input->noted;
 	struct point_notes notes;
 	struct machine_mark mark;
 
 	notes_read(options->mountpoint, likely, &notes);
-	hearing->facts.covered = notes.covered;
+	input->facts.covered = notes.covered;
 	if (!choice_noted(&notes, noted))
 		return;
 	spelling_match(noted->path, options->state);
 	spelling_match(noted->path, likely);
-	if (choice_heeds_note(&hearing->facts, noted->path) &&
+	if (choice_heeds_note(&input->facts, noted->path) &&
 		(strcmp(noted->path, likely) == 0 ||
 			choice_is_local(mark_judge(noted->path, &mark))))
-		hearing->facts.noted = survey_former(noted, options->mountpoint);
+		input->facts.noted = state_dir_scan_former(noted, options->mountpoint);
 }
 
 /* Writes the directory to serve into `state`, and warns if the mount leaves its earlier service. `latest` may be NULL. */
 static void service_judge(const struct options *options, enum state_choice choice,
 	const struct named_state *latest, char state[PATH_MAX])
 {
-	struct hearing hearing = {.facts = {.choice = choice,
-					  .state = options->state,
-					  .cluster = options->uplink.cluster}};
-	struct contender left = {0};
+	struct choice_input input = {.facts = {.choice = choice,
+					     .state = options->state,
+					     .cluster = options->uplink.cluster}};
+	struct candidate_dir left = {0};
 
 	if (latest) {
-		hearing.latest = *latest;
-		spelling_match(hearing.latest.path, options->state);
-		hearing.facts.latest = survey_former(&hearing.latest, options->mountpoint);
+		input.latest = *latest;
+		spelling_match(input.latest.path, options->state);
+		input.facts.latest = state_dir_scan_former(&input.latest, options->mountpoint);
 	}
-	noted_hear(&hearing, options);
-	const struct choice_verdict verdict = choice_judge(&hearing.facts);
+	noted_hear(&input, options);
+	const struct choice_verdict verdict = choice_judge(&input.facts);
 
 	snprintf(state, PATH_MAX, "%s", verdict.state);
 	if (!verdict.left)
 		return;
 	snprintf(left.state.path, sizeof(left.state.path), "%s", verdict.left->path);
 	if (!verdict.left->empty && !verdict.left->cluster)
-		survey_stock(&left);
-	tell_service_left(options, verdict, &left);
+		state_dir_scan_remaining(&left);
+	choice_message_service_left(options, verdict, &left);
 }
 
 /* Finds the directory for a mount without state=. Returns false, after a message, if the user has to choose. */
 static bool state_search(const struct options *options, char state[PATH_MAX])
 {
-	struct survey survey;
+	struct state_dir_scan scan;
 	struct named_state fresh = {0};
 
-	survey_read(options, &survey);
-	const struct contender *last = choice_latest(&survey);
+	state_dir_scan_read(options, &scan);
+	const struct candidate_dir *last = choice_latest(&scan);
 	const enum search_outcome outcome = choice_of_search(last);
 
 	place_of_new_state(options, last != NULL, fresh.path);
@@ -96,8 +96,8 @@ static bool state_search(const struct options *options, char state[PATH_MAX])
 	else if (outcome == SEARCH_NEW)
 		strcpy(state, fresh.path);
 	else
-		tell_machine_unsure(options, last, fresh.path);
-	survey_finish(&survey);
+		choice_message_machine_unsure(options, last, fresh.path);
+	state_dir_scan_finish(&scan);
 	return outcome != SEARCH_ASK;
 }
 
@@ -111,7 +111,7 @@ int comeback_options_print(const struct options *options)
 	else if (!state_search(options, state))
 		return EXIT_FAILURE;
 	const bool recalled = !options->given && notes_read_options(state, &saved);
-	const bool printed = tell_options(options, state, &saved);
+	const bool printed = choice_message_options(options, state, &saved);
 
 	text_finish(&saved);
 	if (!printed)
@@ -124,34 +124,34 @@ static void given_check(const struct options *options)
 {
 	const enum state_choice choice =
 		place_own_unit(options->mountpoint) ? STATE_BY_UNIT : STATE_BY_USER;
-	struct survey survey = {0};
+	struct state_dir_scan scan = {0};
 	char state[PATH_MAX];
 
 	if (choice == STATE_BY_UNIT)
-		survey_read(options, &survey);
-	const struct contender *last = choice_latest(&survey);
+		state_dir_scan_read(options, &scan);
+	const struct candidate_dir *last = choice_latest(&scan);
 
 	service_judge(options, choice,
 		last && choice_of_search(last) == SEARCH_JUDGE ? &last->state : NULL, state);
-	survey_finish(&survey);
+	state_dir_scan_finish(&scan);
 }
 
 /* Returns false after a message if a plain loktfs would abandon a directory that may still have locks. */
 static bool default_check(const struct options *options)
 {
-	struct survey survey;
+	struct state_dir_scan scan;
 	bool refused;
 
-	survey_read(options, &survey);
-	array_each(found, &survey.found)
-		if (choice_is_abandoned(&survey, found))
-			survey_stock(found);
-	const struct contender *abandoned =
-		choice_abandoned(&survey, options->uplink.cluster, &refused);
+	state_dir_scan_read(options, &scan);
+	array_each(found, &scan.found)
+		if (choice_is_abandoned(&scan, found))
+			state_dir_scan_remaining(found);
+	const struct candidate_dir *abandoned =
+		choice_abandoned(&scan, options->uplink.cluster, &refused);
 
 	if (abandoned)
-		tell_abandoned(options, abandoned, refused);
-	survey_finish(&survey);
+		choice_message_abandoned(options, abandoned, refused);
+	state_dir_scan_finish(&scan);
 	return !refused;
 }
 
@@ -159,20 +159,20 @@ static bool default_check(const struct options *options)
 static void machines_check(const struct options *options)
 {
 	struct machine_mark mark;
-	struct survey survey;
+	struct state_dir_scan scan;
 
 	if (!choice_is_local(mark_judge(options->state, &mark)) && mark.shared) {
-		tell_taken_over(options, &mark);
+		choice_message_taken_over(options, &mark);
 		return;
 	}
 	if (options->uplink.cluster || directory_has_state(options->state))
 		return;
-	survey_read(options, &survey);
-	const struct contender *neighbour = choice_neighbour(&survey);
+	state_dir_scan_read(options, &scan);
+	const struct candidate_dir *neighbour = choice_neighbour(&scan);
 
 	if (neighbour)
-		tell_neighbour(options, neighbour);
-	survey_finish(&survey);
+		choice_message_neighbour(options, neighbour);
+	state_dir_scan_finish(&scan);
 }
 
 /* Leaves a note of the loss in `dir`, which makes the server's tokens jump. Returns false after a message. */
@@ -184,7 +184,7 @@ static bool loss_record(
 		recovery_token_restored(&last, noted ? noted->tokens : 0, clock_now().wall_ms);
 	const int err = note_loss_write(dir, loss, token);
 
-	tell_loss(options, loss, token, err);
+	choice_message_loss(options, loss, token, err);
 	return err == 0;
 }
 
@@ -204,7 +204,7 @@ static bool loss_check(const struct comeback *comeback)
 		return true;
 	if ((dir = directory_open(options->state, false)) < 0)
 		return false;
-	bool ok = survey_log(dir, options->state, noted, &look);
+	bool ok = state_dir_scan_log(dir, options->state, noted, &look);
 	const enum loss loss =
 		ok ? choice_loss(&look, noted, comeback->missing, options->restored) : LOSS_NONE;
 
@@ -277,7 +277,7 @@ static void progress_update(const struct comeback *comeback, const struct seen *
 void comeback_serves(struct comeback *comeback, const struct seen *seen)
 {
 	if (!notes_write_state(comeback->options, comeback->below))
-		tell_unnoted(comeback->options);
+		choice_message_unnoted(comeback->options);
 	notes_write_options(comeback->options);
 	progress_update(comeback, seen);
 	comeback->below = place_detach(comeback->below);

@@ -5,7 +5,7 @@
 #include "core/base/text.h"
 #include "fs/options/options.h"
 #include "note_places.h"
-#include "past.h"
+#include "choice_types.h"
 
 /* Reads the attribute that names the state directory. Call it only while nothing is mounted at the mount point. */
 void notes_read_state(const char *mountpoint, struct named_state *state);

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "base/output.h"
-#include "base/sibling.h"
+#include "base/vm_child.h"
 #include "client/mount/timed_call.h"
 
 #define PATIENCE_S 1
@@ -79,7 +79,7 @@ void teller_start(struct teller *teller, bool wanted)
 	orphans_reap();
 	teller->waiting.waiter = getpid();
 	teller->waiting.news = wanted && hints_are_wanted() ? news_share() : NULL;
-	teller->pid = wanted ? sibling_start(teller_run, &teller->waiting) : -1;
+	teller->pid = wanted ? vm_child_start(teller_run, &teller->waiting) : -1;
 }
 
 void teller_stop(struct teller *teller)

@@ -13,7 +13,7 @@
 #include "base/str.h"
 #include "client/mount/timed_call.h"
 #include "crontab.h"
-#include "objections.h"
+#include "skip_reason.h"
 
 #define CHECK_MS 60000 /* for one line; a user's home may be on a server that hangs */
 
@@ -63,15 +63,15 @@ static char *user_check(const void *data)
 	if (initgroups(line->user, gid) != 0 || setgid(gid) != 0 || setuid(uid) != 0 ||
 		setenv("HOME", line->variables.home, true) != 0)
 		return NULL;
-	const char *note = objection_find(candidate);
+	const char *note = skip_reason_find(candidate);
 
 	return strdup(note ? note : "");
 }
 
-const char *objection_find_as_user(const struct cron_candidate *candidate)
+const char *skip_reason_find_as_user(const struct cron_candidate *candidate)
 {
 	if (!candidate->line->user)
-		return objection_find(candidate);
+		return skip_reason_find(candidate);
 	char *text = timed_call_with(CHECK_MS, -1, user_check, candidate);
 
 	if (!text)

@@ -8,8 +8,8 @@ struct cron_candidate;
  * NULL if there is none. The result is valid until str_release(). */
 const char *replaceable_part_find(const char *path);
 
-/* Like objection_find(), but checks a line that has a user field with that user's permissions, which needs root. The result
+/* Like skip_reason_find(), but checks a line that has a user field with that user's permissions, which needs root. The result
  * is valid until str_release(). */
-const char *objection_find_as_user(const struct cron_candidate *candidate);
+const char *skip_reason_find_as_user(const struct cron_candidate *candidate);
 
 #endif

@@ -11,7 +11,7 @@
 #include "cron_schedule.h"
 #include "crontab.h"
 #include "guarded_command.h"
-#include "objections.h"
+#include "skip_reason.h"
 
 #define MINUTE_MS 60000ULL
 

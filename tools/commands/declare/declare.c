@@ -246,7 +246,7 @@ static int declare_run(
 		declared_print(mount, after, wish->pattern, wish->json);
 	output_flush();
 	if (wish->pattern)
-		losers_say(mount, before, after);
+		lost_access_say(mount, before, after);
 	cJSON_Delete(after);
 	return output_end(CODE_OK);
 }

@@ -15,7 +15,7 @@ void declared_print(const struct mount *mount, const cJSON *jobs, const char *pa
 /* Reports the side effects of a changed declaration. It prints the users who recently used a lock and may no longer take
  * it, with what they still hold. It also prints the names that an existing freeze no longer covers. `before` and `after`
  * are jobs.json before and after the change. */
-void losers_say(const struct mount *mount, const cJSON *before, const cJSON *after);
+void lost_access_say(const struct mount *mount, const cJSON *before, const cJSON *after);
 
 /* Prints how to empty each pool that cannot be resized because it has holders or waiters. `pattern` is the declared name
  * or prefix. `slots` is the new size, or 0 if the command gave none, as with --remove. */

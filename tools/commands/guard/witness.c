@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 #include "base/duration.h"
-#include "base/sibling.h"
+#include "base/vm_child.h"
 #include "client/proc/process.h"
 
 #define LATE_MS 100 /* how long after another process the witness may get a signal */
@@ -148,7 +148,7 @@ pid_t witness_start(char *const *argv, int *channel)
 		return -1;
 	birth.channel = ends[1];
 	birth_plan(argv);
-	const pid_t pid = sibling_start(witness_become, NULL);
+	const pid_t pid = vm_child_start(witness_become, NULL);
 
 	if (birth.self_fd >= 0)
 		close(birth.self_fd);

@@ -13,11 +13,11 @@ static const int numbers[] = {SIGINT, SIGQUIT, SIGTERM, SIGHUP, SIGPIPE, SIGALRM
 #define NUMBERS (sizeof(numbers) / sizeof(*numbers))
 
 static struct sigaction before[NUMBERS];
-static volatile sig_atomic_t patience, first_signal;
+static volatile sig_atomic_t level, first_signal;
 
 static void signal_note(int number)
 {
-	patience = number == SIGINT && !first_signal ? PATIENCE_SHORT : PATIENCE_OVER;
+	level = number == SIGINT && !first_signal ? INTERRUPT_ONCE : INTERRUPT_FINAL;
 	if (!first_signal)
 		first_signal = number;
 }
@@ -26,16 +26,16 @@ void ctrl_c_defer(void)
 {
 	const struct sigaction action = {.sa_handler = signal_note}; /* without SA_RESTART */
 
-	patience = PATIENCE_WHOLE;
+	level = INTERRUPT_NONE;
 	first_signal = 0;
 	for (size_t i = 0; i < NUMBERS; i++)
 		if (sigaction(numbers[i], NULL, &before[i]) == 0 && before[i].sa_handler != SIG_IGN)
 			sigaction(numbers[i], &action, NULL);
 }
 
-enum patience ctrl_c_patience(void)
+enum interrupt_level ctrl_c_level(void)
 {
-	return (enum patience)patience;
+	return (enum interrupt_level)level;
 }
 
 /* timeout(1) or a closed terminal sends a second signal to the whole process group, which would kill the program that undoes our
@@ -49,7 +49,7 @@ static void signals_ignore(void)
 
 bool ctrl_c_call(const char *const argv[], bool quiet)
 {
-	if (patience == PATIENCE_OVER) {
+	if (level == INTERRUPT_FINAL) {
 		signals_ignore();
 		alarm(1);
 	}
@@ -61,7 +61,7 @@ bool ctrl_c_call(const char *const argv[], bool quiet)
 
 static bool systemctl_call(bool user, const char *verb, const char *unit, bool quiet)
 {
-	const char *manner = patience == PATIENCE_OVER ? "--no-block" : "-q";
+	const char *manner = level == INTERRUPT_FINAL ? "--no-block" : "-q";
 
 	return ctrl_c_call(
 		ARGV("systemctl", user ? "--user" : "--system", manner, verb, unit), quiet);
@@ -69,17 +69,17 @@ static bool systemctl_call(bool user, const char *verb, const char *unit, bool q
 
 bool ctrl_c_systemctl(bool user, const char *verb, const char *unit, bool quiet)
 {
-	const bool was_whole = patience == PATIENCE_WHOLE;
+	const bool was_uninterrupted = level == INTERRUPT_NONE;
 
 	if (systemctl_call(user, verb, unit, quiet))
 		return true;
-	if (!was_whole || patience != PATIENCE_SHORT)
+	if (!was_uninterrupted || level != INTERRUPT_ONCE)
 		return false;
 	if (strcmp(verb, "restart") == 0) {
 		say("still waiting for the unit to start; press Ctrl-C again to give up, and to leave the unit as it was");
 		verb = "start"; /* joins the job that is under way */
 	}
-	return patience == PATIENCE_SHORT && systemctl_call(user, verb, unit, quiet);
+	return level == INTERRUPT_ONCE && systemctl_call(user, verb, unit, quiet);
 }
 
 void ctrl_c_resume(bool undone)

@@ -5,19 +5,19 @@
 
 #include <stdbool.h>
 
-enum patience {
-	PATIENCE_WHOLE, /* no signal has come */
-	PATIENCE_SHORT, /* after one Ctrl-C */
-	PATIENCE_OVER,  /* after a second Ctrl-C, or another signal */
+enum interrupt_level {
+	INTERRUPT_NONE,  /* no signal has come */
+	INTERRUPT_ONCE,  /* after one Ctrl-C */
+	INTERRUPT_FINAL, /* after a second Ctrl-C, or another signal */
 };
 
 /* Begins to catch those signals, except any that the caller of lokt ignores. */
 void ctrl_c_defer(void);
 
 /* Returns what the signals since ctrl_c_defer() ask for. */
-enum patience ctrl_c_patience(void);
+enum interrupt_level ctrl_c_level(void);
 
-/* Runs a program, and returns true if it succeeds. `quiet` discards its errors. After PATIENCE_OVER, this waits for a
+/* Runs a program, and returns true if it succeeds. `quiet` discards its errors. After INTERRUPT_FINAL, this waits for a
  * second at most, and further signals do not end the program. */
 bool ctrl_c_call(const char *const argv[], bool quiet);
 

@@ -107,7 +107,7 @@ static int unit_request(const struct own_unit *unit, const struct launch *launch
 	const bool started = write(fd, launch->options, (size_t)len) == len &&
 		flock(fd, LOCK_EX) == 0 && own_systemd_do("restart", unit->name);
 	char said[8192];
-	const bool cancelled = !started && ctrl_c_patience() != PATIENCE_WHOLE;
+	const bool cancelled = !started && ctrl_c_level() != INTERRUPT_NONE;
 
 	if (!unit->was_starting && (cancelled || (!started && access(unit->link, F_OK) != 0)))
 		own_systemd_do("stop", unit->name); /* ends the retries */
@@ -146,7 +146,7 @@ static int unit_try(struct own_unit *unit, const struct launch *launch, bool boo
 
 	ctrl_c_defer();
 	const bool provided =
-		unit_provide(unit, !enabled || boot) && ctrl_c_patience() == PATIENCE_WHOLE;
+		unit_provide(unit, !enabled || boot) && ctrl_c_level() == INTERRUPT_NONE;
 	const int code = provided ? unit_request(unit, launch) : -1;
 
 	if (code != CODE_OK && (!enabled || boot))

@@ -165,7 +165,7 @@ static bool options_try(const struct launch *launch, const struct unit_attempt *
 	const bool loaded = !changes ||
 		(drop_in_write(path, extras) &&
 			ctrl_c_systemctl(false, "daemon-reload", NULL, false));
-	const bool done = loaded && ctrl_c_patience() == PATIENCE_WHOLE && act(attempt);
+	const bool done = loaded && ctrl_c_level() == INTERRUPT_NONE && act(attempt);
 
 	/* Remove a drop-in without options only after success. On a full disk, a removed file could not be restored. */
 	if (changes && (!done || !*extras)) {
@@ -236,11 +236,11 @@ static bool unit_restart(const struct unit_attempt *attempt)
 	const bool started = ctrl_c_systemctl(false, "restart", attempt->unit, true);
 
 	if (!started && !attempt->was_starting &&
-		(attempt->chosen || ctrl_c_patience() == PATIENCE_OVER)) {
+		(attempt->chosen || ctrl_c_level() == INTERRUPT_FINAL)) {
 		ctrl_c_systemctl(false, "stop", attempt->unit, false);
 		empty_state_remove(attempt->point);
 	}
-	if (ctrl_c_patience() != PATIENCE_OVER)
+	if (ctrl_c_level() != INTERRUPT_FINAL)
 		journal_repeat(attempt, since, started);
 	return started;
 }

@@ -1,4 +1,4 @@
-/* Finds the conflicts between an export and the mount that is to import it, before anything is changed. See site.h. */
+/* Finds the conflicts between an export and the mount that is to import it, before anything is changed. See transfer_mount.h. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -9,7 +9,7 @@
 #include "base/output.h"
 #include "client/hold.h"
 #include "core/base/path.h"
-#include "site.h"
+#include "transfer_mount.h"
 #include "tree.h"
 
 #define TOLD_MAX 20  /* conflicts that are named */
@@ -45,7 +45,7 @@ static void seat_add(struct seats *seats, const char *name, const uint32_t *numb
 
 static void lock_seat(struct seats *seats, const cJSON *lock)
 {
-	const cJSON *waiter = cJSON_GetArrayItem(site_member(lock, "waiters"), 0);
+	const cJSON *waiter = cJSON_GetArrayItem(transfer_mount_member(lock, "waiters"), 0);
 	const char *name = json_text(lock, "name");
 	uint32_t numbers[SLOTS_MOST];
 
@@ -187,11 +187,12 @@ static void pools_check(const struct seats *seats, size_t *found)
 	}
 }
 
-static void leases_check(const struct site *site, struct archive *archive, size_t *found)
+static void leases_check(
+	const struct transfer_mount *transfer, struct archive *archive, size_t *found)
 {
 	struct seats seats = {0};
 
-	json_each(lock, site->status, "locks")
+	json_each(lock, transfer->status, "locks")
 		lock_seat(&seats, lock);
 	for (size_t i = 0; i < archive->terms.count; i++)
 		if (archive->terms.at[i].kind == TERM_LEASE && !archive->terms.at[i].skipped)
@@ -205,24 +206,25 @@ static void leases_check(const struct site *site, struct archive *archive, size_
 	free(seats.at);
 }
 
-static bool site_has_freeze(const struct site *site, const struct term *term)
+static bool transfer_mount_has_freeze(
+	const struct transfer_mount *transfer, const struct term *term)
 {
 	char path[PATH_MAX], file[SPEC_MAX + 1];
 
 	path_escape(term->names, file);
 	if (*term->label)
 		text_append(file, sizeof(file), FREEZE_LABEL "%s", term->label);
-	return mount_path(&site->mount, "freezes", file, path) == 0 && access(path, F_OK) == 0;
+	return mount_path(&transfer->mount, "freezes", file, path) == 0 && access(path, F_OK) == 0;
 }
 
 /* A name has one cooldown, so the mount's stays. */
-static void cooldown_check(const struct site *site, struct term *term)
+static void cooldown_check(const struct transfer_mount *transfer, struct term *term)
 {
 	const char *names = term->names;
 	char name[NAME_MAX_LEN + 1];
 
 	while (names_next(&names, name)) {
-		cJSON *status = mount_status(&site->mount, name);
+		cJSON *status = mount_status(&transfer->mount, name);
 		const cJSON *cooldown = json_object(status, "cooldown");
 
 		term->present |= cooldown != NULL;
@@ -231,28 +233,28 @@ static void cooldown_check(const struct site *site, struct term *term)
 	}
 }
 
-static void terms_mark(const struct site *site, struct archive *archive)
+static void terms_mark(const struct transfer_mount *transfer, struct archive *archive)
 {
-	const int64_t now_ms = json_time(site->status, "now");
+	const int64_t now_ms = json_time(transfer->status, "now");
 
 	array_each(term, &archive->terms) {
 		if (term->until_ms <= now_ms)
 			term->skipped = true;
 		else if (term->kind == TERM_FREEZE)
-			term->present = site_has_freeze(site, term);
+			term->present = transfer_mount_has_freeze(transfer, term);
 		else if (term->kind == TERM_COOLDOWN)
-			cooldown_check(site, term);
+			cooldown_check(transfer, term);
 	}
 }
 
-static void watches_mark(const struct site *site, struct archive *archive)
+static void watches_mark(const struct transfer_mount *transfer, struct archive *archive)
 {
 	struct archive has = {0};
 
-	site_watches(site, &has);
+	transfer_mount_watches(transfer, &has);
 	for (size_t i = 0; i < archive->watches.count; i++) {
 		const struct watch *there = archive_find_watch(&has, &archive->watches.at[i]);
-		const cJSON *declared = declared_named(site->jobs, archive->watches.at[i].name);
+		const cJSON *declared = declared_named(transfer->jobs, archive->watches.at[i].name);
 
 		archive->watches.at[i].present_ms =
 			json_int(declared, "overdue_ms", there ? there->overdue_ms : 0);
@@ -308,11 +310,11 @@ static const char *file_conflict(int root, struct file *file)
 }
 
 /* Returns false after a message if a lease takes several slots, and the mount cannot grant that. */
-static bool takes_check(const struct site *site, const struct archive *archive)
+static bool takes_check(const struct transfer_mount *transfer, const struct archive *archive)
 {
 	const struct term *term = archive_find_take(archive);
-	const cJSON *cluster = json_object(site->status, "cluster");
-	const bool old = term && spec_is_unknown(&site->mount, "x@slots=2,take=2");
+	const cJSON *cluster = json_object(transfer->status, "cluster");
+	const bool old = term && spec_is_unknown(&transfer->mount, "x@slots=2,take=2");
 
 	if (!old && !(term && cluster && json_int(cluster, "rules", 0) < TAKE_RULES))
 		return true;
@@ -324,15 +326,15 @@ static bool takes_check(const struct site *site, const struct archive *archive)
 }
 
 /* Returns false after a message if the import has a watch or a declaration, and the mount keeps none. */
-static bool watches_check(const struct site *site, const struct archive *archive)
+static bool watches_check(const struct transfer_mount *transfer, const struct archive *archive)
 {
 	if (archive->watches.count + archive->declarations.count == 0 ||
-		cJSON_IsArray(site_member(site->jobs, "jobs")))
+		cJSON_IsArray(transfer_mount_member(transfer->jobs, "jobs")))
 		return true;
 	say("nothing was imported: "
 	    "the export has %s, and %s, or leave them out with jq 'del(.sha256, .watches, .declarations)'",
 		archive->watches.count ? "watches of jobs" : "declarations",
-		site->jobs
+		transfer->jobs
 			? "a host of the cluster is too old for them; upgrade loktfs on all hosts"
 			: "the running daemon is too old for them; upgrade loktfs");
 	return false;
@@ -340,45 +342,45 @@ static bool watches_check(const struct site *site, const struct archive *archive
 
 /* Returns false after a message if a freeze has a label or a prefix, and the mount knows neither. An older daemon would
  * take a labelled freeze for a plain one. */
-static bool freezes_check(const struct site *site, const struct archive *archive)
+static bool freezes_check(const struct transfer_mount *transfer, const struct archive *archive)
 {
 	const struct term *term = archive_find_new_freeze(archive);
 
-	if (!term || cJSON_IsArray(site_member(site->jobs, "jobs")))
+	if (!term || cJSON_IsArray(transfer_mount_member(transfer->jobs, "jobs")))
 		return true;
 	say("nothing was imported: the freeze %s of %s has a %s, and %s", term->names, term->owner,
 		*term->label ? "label" : "prefix",
-		site->jobs
+		transfer->jobs
 			? "a host of the cluster is too old for that; upgrade loktfs on all hosts"
 			: "the running daemon is too old for that; upgrade loktfs");
 	return false;
 }
 
-int conflicts_find(const struct site *site, struct archive *archive)
+int conflicts_find(const struct transfer_mount *transfer, struct archive *archive)
 {
 	size_t found = 0, names;
 
-	terms_mark(site, archive);
-	watches_mark(site, archive);
-	if (!takes_check(site, archive) || !watches_check(site, archive) ||
-		!freezes_check(site, archive))
+	terms_mark(transfer, archive);
+	watches_mark(transfer, archive);
+	if (!takes_check(transfer, archive) || !watches_check(transfer, archive) ||
+		!freezes_check(transfer, archive))
 		return CODE_ERROR;
-	leases_check(site, archive, &found);
+	leases_check(transfer, archive, &found);
 	names = found;
 	for (size_t i = 0; i < archive->files.count; i++) {
-		const char *why = file_conflict(site->files, &archive->files.at[i]);
+		const char *why = file_conflict(transfer->files, &archive->files.at[i]);
 
 		if (why && ++found <= TOLD_MAX)
 			say("cannot import files/%.256s: %s", archive->files.at[i].path, why);
 	}
 	array_each(file, &archive->declarations) {
-		const char *why = declaration_conflict(site, archive, file);
+		const char *why = declaration_conflict(transfer, archive, file);
 
 		if (why && ++found <= TOLD_MAX)
 			say("cannot import the declaration %s: %s", file->terms.pattern, why);
 	}
 	if (!found)
-		return limits_check(site, archive) ? CODE_OK : CODE_ERROR;
+		return limits_check(transfer, archive) ? CODE_OK : CODE_ERROR;
 	say("nothing was imported: %zu conflict%s; "
 	    "release those locks and move those files away, or import into a new mount",
 		found, found == 1 ? "" : "s");

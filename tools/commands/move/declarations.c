@@ -1,16 +1,16 @@
-/* Reads a mount's declarations for `lokt export`, and checks and creates declarations for `lokt import`. See site.h. */
+/* Reads a mount's declarations for `lokt export`, and checks and creates declarations for `lokt import`. See transfer_mount.h. */
 #include "base/json.h"
 #include "base/output.h"
-#include "site.h"
+#include "transfer_mount.h"
 
-bool site_declarations(const struct site *site, struct archive *archive)
+bool transfer_mount_declarations(const struct transfer_mount *transfer, struct archive *archive)
 {
-	json_each(json, site->jobs, "declared") {
+	json_each(json, transfer->jobs, "declared") {
 		const int err =
-			declared_load(archive_add_declaration(archive), site->declared, json);
+			declared_load(archive_add_declaration(archive), transfer->declared, json);
 
 		if (err) {
-			say("cannot %s: cannot read declared/%s: %s; try again", site->verb,
+			say("cannot %s: cannot read declared/%s: %s; try again", transfer->verb,
 				json_text(json, "file"), strerror(err));
 			return false;
 		}
@@ -37,27 +37,28 @@ static bool lock_is_resized(
 			pattern_compare(file->terms.pattern, json_text(declared, "name")) < 0);
 }
 
-const char *declaration_conflict(
-	const struct site *site, const struct archive *archive, const struct declared_file *file)
+const char *declaration_conflict(const struct transfer_mount *transfer,
+	const struct archive *archive, const struct declared_file *file)
 {
-	const cJSON *json = declared_named(site->jobs, file->terms.pattern);
+	const cJSON *json = declared_named(transfer->jobs, file->terms.pattern);
 	struct declared_file there;
 
 	if (json &&
-		(declared_load(&there, site->declared, json) != 0 || !declared_equal(&there, file)))
+		(declared_load(&there, transfer->declared, json) != 0 ||
+			!declared_equal(&there, file)))
 		return "the mount declares it differently; remove that with lokt declare --remove";
-	json_each(lock, site->status, "locks")
+	json_each(lock, transfer->status, "locks")
 		if (lock_is_resized(lock, archive, file))
 			return "it is held with another size";
 	return NULL;
 }
 
 /* In their order no declaration governs a name only for a moment. */
-bool declarations_put(const struct site *site, const struct archive *archive)
+bool declarations_put(const struct transfer_mount *transfer, const struct archive *archive)
 {
 	array_each(file, &archive->declarations) {
-		if (!declared_named(site->jobs, file->terms.pattern) &&
-			declared_put(&site->mount, site->declared, NULL, file) != CODE_OK)
+		if (!declared_named(transfer->jobs, file->terms.pattern) &&
+			declared_put(&transfer->mount, transfer->declared, NULL, file) != CODE_OK)
 			return false;
 	}
 	return true;

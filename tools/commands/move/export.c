@@ -10,7 +10,7 @@
 #include "base/commands.h"
 #include "base/json.h"
 #include "base/output.h"
-#include "site.h"
+#include "transfer_mount.h"
 #include "tree.h"
 
 #define SUM_ROOM 80 /* bytes of the last member */
@@ -47,16 +47,16 @@ static void links_find(struct archive *archive)
 }
 
 /* The status comes last, so that the next token is above every token in a file. Returns false after a message. */
-static bool archive_fill(struct site *site, struct archive *archive)
+static bool archive_fill(struct transfer_mount *transfer, struct archive *archive)
 {
-	if (!tree_list(site->files, archive, true) || !site_read(site) ||
-		!site_declarations(site, archive))
+	if (!tree_list(transfer->files, archive, true) || !transfer_mount_read(transfer) ||
+		!transfer_mount_declarations(transfer, archive))
 		return false;
 	links_find(archive);
-	site_terms(site, archive);
-	site_watches(site, archive);
-	archive->next_token = json_int(json_object(site->status, "log"), "next_token", 0);
-	archive->exported_ms = json_time(site->status, "now");
+	transfer_mount_terms(transfer, archive);
+	transfer_mount_watches(transfer, archive);
+	archive->next_token = json_int(json_object(transfer->status, "log"), "next_token", 0);
+	archive->exported_ms = json_time(transfer->status, "now");
 	return true;
 }
 
@@ -103,9 +103,9 @@ static int text_print(const struct text *text)
 	return CODE_ERROR;
 }
 
-static void holds_warn(const struct site *site)
+static void holds_warn(const struct transfer_mount *transfer)
 {
-	const cJSON *totals = json_object(site->status, "totals");
+	const cJSON *totals = json_object(transfer->status, "totals");
 	const int64_t holds = json_int(totals, "holders", 0) - json_int(totals, "leases", 0);
 
 	if (holds > 0)
@@ -130,7 +130,7 @@ int export_main(int argc, char **argv)
 		FLAGS(flags)};
 	struct archive archive = {0};
 	struct text text = {0};
-	struct site site;
+	struct transfer_mount transfer;
 	int code;
 
 	if (!args_parse(&args, argc, argv, &code))
@@ -143,14 +143,14 @@ int export_main(int argc, char **argv)
 		return args_refuse(&args,
 			"standard output is a terminal; redirect it to a file: %s export >FILE",
 			advice_lokt());
-	if ((code = site_open(&site, "export", where)) == CODE_OK)
-		code = archive_fill(&site, &archive) && archive_seal(&archive, &text)
+	if ((code = transfer_mount_open(&transfer, "export", where)) == CODE_OK)
+		code = archive_fill(&transfer, &archive) && archive_seal(&archive, &text)
 			? text_print(&text)
 			: CODE_ERROR;
 	if (code == CODE_OK)
-		holds_warn(&site);
+		holds_warn(&transfer);
 	text_finish(&text);
 	archive_finish(&archive);
-	site_close(&site);
+	transfer_mount_close(&transfer);
 	return code;
 }

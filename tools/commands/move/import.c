@@ -14,7 +14,7 @@
 #include "base/user.h"
 #include "base/str.h"
 #include "client/records.h"
-#include "site.h"
+#include "transfer_mount.h"
 #include "tree.h"
 
 /* The source may grant more tokens after the export. A restore of its etcd skips up to two thirds of the margin. */
@@ -22,33 +22,33 @@
 #define TOKENS_PER_MS 1000 /* more than a mount can grant */
 
 /* The age of the export counts too, so that a later import of the same file jumps further than an earlier one. */
-static int64_t token_after(const struct site *site, const struct archive *archive)
+static int64_t token_after(const struct transfer_mount *transfer, const struct archive *archive)
 {
-	const int64_t age_ms = json_time(site->status, "now") - archive->exported_ms;
+	const int64_t age_ms = json_time(transfer->status, "now") - archive->exported_ms;
 
 	return archive->next_token + TOKEN_MARGIN + (age_ms > 0 ? age_ms * TOKENS_PER_MS : 0);
 }
 
 /* Gives the mount one object, and frees it. Returns false after a message about `what`. */
-static bool line_send(const struct site *site, struct text *line, const char *what)
+static bool line_send(const struct transfer_mount *transfer, struct text *line, const char *what)
 {
 	char *why;
 	int err;
 
 	text_put(line, "}");
 	text_end(line);
-	err = write(site->renew, line->data, line->len) < 0 ? errno : 0;
+	err = write(transfer->renew, line->data, line->len) < 0 ? errno : 0;
 	text_finish(line);
 	if (!err)
 		return true;
-	why = mount_why(&site->mount);
+	why = mount_why(&transfer->mount);
 	say("cannot import %s: %s", what,
 		why && strncmp(why, "renew: ", 7) == 0 ? why + 7 : strerror(err));
 	free(why);
 	return false;
 }
 
-static bool tokens_send(const struct site *site, int64_t token)
+static bool tokens_send(const struct transfer_mount *transfer, int64_t token)
 {
 	struct text line = {0};
 
@@ -58,10 +58,10 @@ static bool tokens_send(const struct site *site, int64_t token)
 		return false;
 	}
 	text_printf(&line, "{\"event\":\"token-jump\",\"next_token\":%" PRId64, token);
-	return line_send(site, &line, "anything");
+	return line_send(transfer, &line, "anything");
 }
 
-static bool term_send(const struct site *site, const struct term *term)
+static bool term_send(const struct transfer_mount *transfer, const struct term *term)
 {
 	static const char *const events[] = {"freeze", "import", "cooldown-import"};
 	char what[SPEC_MAX + 32];
@@ -85,15 +85,15 @@ static bool term_send(const struct site *site, const struct term *term)
 	text_key_time(&line, "expires_at", term->until_ms);
 	text_key_string(&line, "detail", term->reason);
 	snprintf(what, sizeof(what), "the %s %s", term_words[term->kind], term->names);
-	return line_send(site, &line, what);
+	return line_send(transfer, &line, what);
 }
 
 /* Warns if the mount has given a lease another token. */
-static void token_check(const struct site *site, const struct term *term)
+static void token_check(const struct transfer_mount *transfer, const struct term *term)
 {
 	const char *names = term->names;
 	char name[NAME_MAX_LEN + 1];
-	cJSON *status = names_next(&names, name) ? mount_status(&site->mount, name) : NULL;
+	cJSON *status = names_next(&names, name) ? mount_status(&transfer->mount, name) : NULL;
 
 	json_each(holder, status, "holders")
 		if (json_is(holder, "kind", "lease") && json_is(holder, "owner", term->owner) &&
@@ -106,23 +106,24 @@ static void token_check(const struct site *site, const struct term *term)
 	cJSON_Delete(status);
 }
 
-static bool terms_send(const struct site *site, const struct archive *archive)
+static bool terms_send(const struct transfer_mount *transfer, const struct archive *archive)
 {
-	const int64_t used = json_int(json_object(site->status, "log"), "next_token", 0);
+	const int64_t used = json_int(json_object(transfer->status, "log"), "next_token", 0);
 
 	array_each(term, &archive->terms) {
 		if (term->skipped || (term->present && term->kind == TERM_COOLDOWN))
 			continue;
-		if (!term_send(site, term))
+		if (!term_send(transfer, term))
 			return false;
 		if (term->kind == TERM_LEASE && !term->present && term->token < used)
-			token_check(site, term);
+			token_check(transfer, term);
 	}
 	return true;
 }
 
 /* The mount keeps the time of a watch that it has already, and takes only its trouble. */
-static bool watches_send(const struct site *site, const struct watch *watches, size_t count)
+static bool watches_send(
+	const struct transfer_mount *transfer, const struct watch *watches, size_t count)
 {
 	for (size_t i = 0; i < count; i++) {
 		const struct watch *watch = &watches[i];
@@ -134,7 +135,7 @@ static bool watches_send(const struct site *site, const struct watch *watches, s
 		text_put(&line, "{\"event\":\"watch\"");
 		watch_write(watch, &line);
 		snprintf(what, sizeof(what), "the watch %s", watch->name);
-		if (!line_send(site, &line, what))
+		if (!line_send(transfer, &line, what))
 			return false;
 	}
 	return true;
@@ -151,14 +152,14 @@ static void watch_report(const struct watch *watch)
 }
 
 /* Rules without acknowledgements also take a watch without its trouble. */
-static void trouble_report(const struct site *site, const struct archive *archive)
+static void trouble_report(const struct transfer_mount *transfer, const struct archive *archive)
 {
 	size_t count = archive->declared_watches.count;
 	char why[RECORDS_TEXT];
 
 	for (size_t i = 0; i < archive->watches.count; i++)
 		count += watch_trouble_is_set(&archive->watches.at[i].trouble);
-	if (count > 0 && records_lack_acks(why, &site->mount))
+	if (count > 0 && records_lack_acks(why, &transfer->mount))
 		say("the trouble of %zu failed or overdue job%s is left out: %s", count,
 			str_plural((int64_t)count), why);
 }
@@ -183,23 +184,23 @@ static void import_report(const struct archive *archive)
 	printf("imported %s\n", counts);
 }
 
-static int import_run(const struct site *site, struct archive *archive)
+static int import_run(const struct transfer_mount *transfer, struct archive *archive)
 {
-	const int code = conflicts_find(site, archive);
+	const int code = conflicts_find(transfer, archive);
 
 	if (code != CODE_OK)
 		return code;
-	if (!tokens_send(site, token_after(site, archive)))
+	if (!tokens_send(transfer, token_after(transfer, archive)))
 		return CODE_ERROR;
-	if (!terms_send(site, archive) ||
-		!watches_send(site, archive->watches.at, archive->watches.count) ||
-		!tree_put(site->files, archive) || !declarations_put(site, archive) ||
+	if (!terms_send(transfer, archive) ||
+		!watches_send(transfer, archive->watches.at, archive->watches.count) ||
+		!tree_put(transfer->files, archive) || !declarations_put(transfer, archive) ||
 		!watches_send(
-			site, archive->declared_watches.at, archive->declared_watches.count)) {
+			transfer, archive->declared_watches.at, archive->declared_watches.count)) {
 		say("the import is incomplete; remove the cause, and run it again");
 		return CODE_ERROR;
 	}
-	trouble_report(site, archive);
+	trouble_report(transfer, archive);
 	import_report(archive);
 	return output_end(CODE_OK);
 }
@@ -235,7 +236,7 @@ int import_main(int argc, char **argv)
 			"If an import is interrupted, you can repeat it.\n",
 		FLAGS(flags)};
 	struct archive archive = {0};
-	struct site site;
+	struct transfer_mount transfer;
 	int code;
 
 	if (!args_parse(&args, argc, argv, &code))
@@ -246,11 +247,11 @@ int import_main(int argc, char **argv)
 		return args_refuse(&args,
 			"standard input is a terminal; give it a file: %s import FILE",
 			advice_lokt());
-	if ((code = site_open(&site, "import", where)) == CODE_OK)
-		code = path_read(&archive, args.operands[0]) && site_read(&site)
-			? import_run(&site, &archive)
+	if ((code = transfer_mount_open(&transfer, "import", where)) == CODE_OK)
+		code = path_read(&archive, args.operands[0]) && transfer_mount_read(&transfer)
+			? import_run(&transfer, &archive)
 			: CODE_ERROR;
 	archive_finish(&archive);
-	site_close(&site);
+	transfer_mount_close(&transfer);
 	return code;
 }

@@ -1,4 +1,4 @@
-/* Checks that an import would not take any user over the mount's limits. See site.h. */
+/* Checks that an import would not take any user over the mount's limits. See transfer_mount.h. */
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
@@ -7,7 +7,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/user.h"
-#include "site.h"
+#include "transfer_mount.h"
 #include "tree.h"
 
 /* An amount that counts towards a limit. */
@@ -101,31 +101,32 @@ static void files_charge(struct charge_list *charges, const struct archive *arch
 static void claims_charge(struct charge_list *charges, const cJSON *claims)
 {
 	json_each_in(claim, claims) {
-		if (!json_is(claim, "kind", "lease") || site_member(claim, "position"))
+		if (!json_is(claim, "kind", "lease") || transfer_mount_member(claim, "position"))
 			charge(charges, (struct charge){.uid = json_int(claim, "uid", 0)},
 				"max_names", 1);
 	}
 }
 
-static void site_charge(struct charge_list *charges, const struct site *site, bool files)
+static void transfer_mount_charge(
+	struct charge_list *charges, const struct transfer_mount *transfer, bool files)
 {
 	const int run =
-		files ? openat(site->files, "../run", O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
+		files ? openat(transfer->files, "../run", O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
 	struct archive has = {0};
 
-	json_each(lock, site->status, "locks") {
-		claims_charge(charges, site_member(lock, "holders"));
-		claims_charge(charges, site_member(lock, "waiters"));
+	json_each(lock, transfer->status, "locks") {
+		claims_charge(charges, transfer_mount_member(lock, "holders"));
+		claims_charge(charges, transfer_mount_member(lock, "waiters"));
 	}
-	json_each(job, site->jobs, "jobs")
+	json_each(job, transfer->jobs, "jobs")
 		if (json_true(job, "declared")) /* it counts for no user */
 			charge(charges, (struct charge){.uid = UINT32_MAX}, "max_jobs", 1);
-	site_terms(site, &has);
-	site_watches(site, &has);
+	transfer_mount_terms(transfer, &has);
+	transfer_mount_watches(transfer, &has);
 	if (run >= 0) {
-		tree_list(site->files, &has, false);
+		tree_list(transfer->files, &has, false);
 		tree_list(run, &has, false);
-		tree_list(site->declared, &has, false);
+		tree_list(transfer->declared, &has, false);
 		close(run);
 	}
 	terms_charge(charges, &has, false);
@@ -202,13 +203,13 @@ static bool sizes_check(const struct archive *archive, const cJSON *settings)
 	return true;
 }
 
-bool limits_check(const struct site *site, const struct archive *archive)
+bool limits_check(const struct transfer_mount *transfer, const struct archive *archive)
 {
-	const cJSON *settings = json_object(json_object(site->status, "log"), "settings");
+	const cJSON *settings = json_object(json_object(transfer->status, "log"), "settings");
 	struct charge_list charges = {0};
 	bool ok;
 
-	site_charge(&charges, site, archive->files.count > 0);
+	transfer_mount_charge(&charges, transfer, archive->files.count > 0);
 	terms_charge(&charges, archive, true);
 	watches_charge(&charges, archive, true);
 	files_charge(&charges, archive, true);

@@ -1,7 +1,7 @@
-/* Defines the facts about a mount point's past. survey.h and notes_read.h fill them in, and choice.h decides by them.
+/* Defines the facts about a mount point's past. state_dir_scan.h and notes_read.h fill them in, and choice.h decides by them.
  * README.md describes the records that they come from. */
-#ifndef FS_PAST_H
-#define FS_PAST_H
+#ifndef FS_CHOICE_TYPES_H
+#define FS_CHOICE_TYPES_H
 
 #include <limits.h>
 #include <stdbool.h>
@@ -21,18 +21,18 @@ struct named_state {
 };
 
 /* The locks that a single host's state directory still has. */
-struct stock {
+struct remaining_locks {
 	enum {
-		STOCK_LOG, /* `live` has the log's totals, unless `err` says why it is unreadable */
-		STOCK_IN_USE, /* a daemon uses the directory */
-		STOCK_SHUT,   /* the directory cannot be opened, and `err` says why */
+		REMAINING_LOG, /* `live` has the log's totals, unless `err` says why it is unreadable */
+		REMAINING_IN_USE, /* a daemon uses the directory */
+		REMAINING_SHUT,   /* the directory cannot be opened, and `err` says why */
 	} kind;
 	int err;
 	struct totals live;
 };
 
 /* A state directory that a search has found, and that may have served the mount point. */
-struct contender {
+struct candidate_dir {
 	struct named_state state;
 	bool noted;   /* the mount point's attribute names it */
 	bool of_unit; /* it is the default directory of the mount point's systemd unit */
@@ -42,15 +42,15 @@ struct contender {
 	struct occupant_trace trace;
 	enum mark_match match;
 	struct machine_mark mark;
-	struct stock stock; /* only after survey_stock() */
+	struct remaining_locks remaining; /* only after state_dir_scan_remaining() */
 };
 
 /* The result of a search. A directory may occur in it twice. */
-struct survey {
+struct state_dir_scan {
 	/* The directory that the options name. It counts as noted only if the attribute names it as a single host's. */
-	struct contender own;
+	struct candidate_dir own;
 	/* Any other directory that the attribute names, and then those in the default directories, in the order of the search. */
-	ARRAY(struct contender) found;
+	ARRAY(struct candidate_dir) found;
 };
 
 /* The note of how far a mount point's log had come when its daemon last started or stopped. */
@@ -77,7 +77,7 @@ struct point_notes {
 	bool covered; /* a dead mount hides the mount point's own attributes */
 	struct named_state attribute;
 	bool attribute_is_likely;
-	int64_t likely_since_ns; /* as contender::since_ns; read only if `attribute_is_likely` */
+	int64_t likely_since_ns; /* as candidate_dir::since_ns; read only if `attribute_is_likely` */
 	struct progress_copies progress;
 };
 

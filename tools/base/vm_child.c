@@ -1,10 +1,10 @@
-/* See sibling.h. */
-#include "sibling.h"
+/* See vm_child.h. */
+#include "vm_child.h"
 
 #include <sched.h>
 #include <signal.h>
 
-pid_t sibling_start(int (*run)(void *data), void *data)
+pid_t vm_child_start(int (*run)(void *data), void *data)
 {
 	static _Alignas(16) char stack[1 << 20];
 	const pid_t pid = clone(run, stack + sizeof(stack), CLONE_VM | SIGCHLD, data);

@@ -1,5 +1,5 @@
-/* Opens a mount for `lokt export` or `lokt import`, which only an admin may run, and reads its state. See site.h. */
-#include "site.h"
+/* Opens a mount for `lokt export` or `lokt import`, which only an admin may run, and reads its state. See transfer_mount.h. */
+#include "transfer_mount.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -18,92 +18,95 @@
 
 _Static_assert(SLOTS_MOST == GROUP_MAX, "slots_read() fills term::slot");
 
-static int site_file(const struct site *site, const char *name, int flags)
+static int transfer_mount_file(const struct transfer_mount *transfer, const char *name, int flags)
 {
 	char path[PATH_MAX];
 
-	return mount_path(&site->mount, "", name, path) ? -1 : open(path, flags | O_CLOEXEC);
+	return mount_path(&transfer->mount, "", name, path) ? -1 : open(path, flags | O_CLOEXEC);
 }
 
 /* An old daemon does not understand the empty object. */
-static int rights_check(const struct site *site, int err)
+static int rights_check(const struct transfer_mount *transfer, int err)
 {
-	cJSON *cluster = err == EIO ? cluster_read(&site->mount) : NULL;
+	cJSON *cluster = err == EIO ? cluster_read(&transfer->mount) : NULL;
 	char root[WORD_QUOTED], trouble[CLUSTER_TEXT];
 
 	if (err == EPERM)
 		say("cannot %s: permission denied; only root, the mount's owner or an admin can",
-			site->verb);
+			transfer->verb);
 	else if (err == EINVAL)
 		say("cannot %s: the running daemon is too old; upgrade it with %s --upgrade %s",
-			site->verb, remount_program(site->mount.root),
-			word_quote(root, site->mount.root));
+			transfer->verb, remount_program(transfer->mount.root),
+			word_quote(root, transfer->mount.root));
 	else if (err == EIO && cluster_trouble(trouble, cluster))
-		say("cannot %s: %s; to find the cause: %s doctor", site->verb, trouble,
+		say("cannot %s: %s; to find the cause: %s doctor", transfer->verb, trouble,
 			advice_lokt());
 	else if (err)
-		mount_failure_say(&site->mount, err);
+		mount_failure_say(&transfer->mount, err);
 	cJSON_Delete(cluster);
 	return err == EPERM ? CODE_NOT_YOURS : err ? CODE_ERROR : CODE_OK;
 }
 
-int site_open(struct site *site, const char *verb, const char *flag)
+int transfer_mount_open(struct transfer_mount *transfer, const char *verb, const char *flag)
 {
-	*site = (struct site){.verb = verb, .renew = -1, .files = -1, .declared = -1};
-	if (mount_find(&site->mount, flag) != 0)
+	*transfer = (struct transfer_mount){.verb = verb, .renew = -1, .files = -1, .declared = -1};
+	if (mount_find(&transfer->mount, flag) != 0)
 		return CODE_ERROR;
-	if ((site->renew = site_file(site, "renew", O_WRONLY)) < 0 ||
-		write(site->renew, "{}", 2) < 0 ||
-		(site->files = site_file(site, "files", O_RDONLY | O_DIRECTORY)) < 0)
-		return rights_check(site, mount_write_error(&site->mount, errno));
-	site->declared =
-		site_file(site, "declared", O_RDONLY | O_DIRECTORY); /* an old daemon has none */
-	vacancies_await(&site->mount, NULL);
-	return site_read(site) ? CODE_OK : CODE_ERROR;
+	if ((transfer->renew = transfer_mount_file(transfer, "renew", O_WRONLY)) < 0 ||
+		write(transfer->renew, "{}", 2) < 0 ||
+		(transfer->files = transfer_mount_file(transfer, "files", O_RDONLY | O_DIRECTORY)) <
+			0)
+		return rights_check(transfer, mount_write_error(&transfer->mount, errno));
+	transfer->declared = transfer_mount_file(
+		transfer, "declared", O_RDONLY | O_DIRECTORY); /* an old daemon has none */
+	vacancies_await(&transfer->mount, NULL);
+	return transfer_mount_read(transfer) ? CODE_OK : CODE_ERROR;
 }
 
-void site_close(struct site *site)
+void transfer_mount_close(struct transfer_mount *transfer)
 {
-	if (site->renew >= 0)
-		close(site->renew);
-	if (site->files >= 0)
-		close(site->files);
-	if (site->declared >= 0)
-		close(site->declared);
-	cJSON_Delete(site->status);
-	cJSON_Delete(site->jobs);
+	if (transfer->renew >= 0)
+		close(transfer->renew);
+	if (transfer->files >= 0)
+		close(transfer->files);
+	if (transfer->declared >= 0)
+		close(transfer->declared);
+	cJSON_Delete(transfer->status);
+	cJSON_Delete(transfer->jobs);
 }
 
 /* Returns false after a message if the mount may have watches that it does not show. */
-static bool jobs_read(struct site *site)
+static bool jobs_read(struct transfer_mount *transfer)
 {
-	cJSON_Delete(site->jobs);
-	site->jobs = records_read(&site->mount, NULL);
-	if (!site->jobs && errno != ENOENT)
+	cJSON_Delete(transfer->jobs);
+	transfer->jobs = records_read(&transfer->mount, NULL);
+	if (!transfer->jobs && errno != ENOENT)
 		say("cannot %s: cannot read jobs.json: %s; to find the cause: %s doctor",
-			site->verb, strerror(errno), advice_lokt());
-	else if (json_is(site->jobs, "unknown", "loading"))
-		say("cannot %s: this host is loading the cluster's state; try again", site->verb);
+			transfer->verb, strerror(errno), advice_lokt());
+	else if (json_is(transfer->jobs, "unknown", "loading"))
+		say("cannot %s: this host is loading the cluster's state; try again",
+			transfer->verb);
 	else
 		return true;
 	return false;
 }
 
-bool site_read(struct site *site)
+bool transfer_mount_read(struct transfer_mount *transfer)
 {
 	char path[PATH_MAX];
 
-	if (cluster_confirm(&site->mount, "@all") == CURRENT_UNKNOWN || !jobs_read(site))
+	if (cluster_confirm(&transfer->mount, "@all") == CURRENT_UNKNOWN || !jobs_read(transfer))
 		return false;
-	cJSON_Delete(site->status);
-	site->status = mount_status_path(&site->mount, NULL, path) ? NULL : json_read_raw(path);
-	if (!site->status)
+	cJSON_Delete(transfer->status);
+	transfer->status =
+		mount_status_path(&transfer->mount, NULL, path) ? NULL : json_read_raw(path);
+	if (!transfer->status)
 		say("cannot %s: cannot read status.json: %s; to find the cause: %s doctor",
-			site->verb, strerror(errno), advice_lokt());
-	return site->status != NULL;
+			transfer->verb, strerror(errno), advice_lokt());
+	return transfer->status != NULL;
 }
 
-const cJSON *site_member(const cJSON *object, const char *key)
+const cJSON *transfer_mount_member(const cJSON *object, const char *key)
 {
 	return cJSON_GetObjectItemCaseSensitive(object, key);
 }
@@ -186,14 +189,15 @@ static void parts_join(const struct parts *parts, struct archive *archive)
 	}
 }
 
-void site_terms(const struct site *site, struct archive *archive)
+void transfer_mount_terms(const struct transfer_mount *transfer, struct archive *archive)
 {
-	const char *key = site_member(site->status, "all_freezes") ? "all_freezes" : "freezes";
+	const char *key =
+		transfer_mount_member(transfer->status, "all_freezes") ? "all_freezes" : "freezes";
 	struct parts parts = {0};
 
-	json_each(freeze, site->status, key)
+	json_each(freeze, transfer->status, key)
 		json_names(term_add(archive, TERM_FREEZE, freeze)->names, SPEC_MAX + 1, freeze);
-	json_each(lock, site->status, "locks") {
+	json_each(lock, transfer->status, "locks") {
 		const cJSON *cooldown = json_object(lock, "cooldown");
 
 		if (cooldown)
@@ -210,7 +214,8 @@ void site_terms(const struct site *site, struct archive *archive)
 
 /* Reads what a job's record says of its trouble. A failure has the time of the last run. A record that was itself imported has no
  * runs, so its failure gets the present time. */
-static struct watch_trouble watch_trouble_of(const struct site *site, const cJSON *job)
+static struct watch_trouble watch_trouble_of(
+	const struct transfer_mount *transfer, const cJSON *job)
 {
 	const cJSON *watch = json_object(job, "watch"), *acked = json_object(watch, "acked");
 	const cJSON *last = json_object(job, "last");
@@ -218,7 +223,7 @@ static struct watch_trouble watch_trouble_of(const struct site *site, const cJSO
 
 	if (trouble.failures > 0 || json_true(job, "untold"))
 		trouble.failed_ms =
-			last ? json_time(last, "ended_ts") : json_time(site->jobs, "now");
+			last ? json_time(last, "ended_ts") : json_time(transfer->jobs, "now");
 	if (json_true(watch, "overdue"))
 		trouble.due_ms = json_time(watch, "due_ts");
 	if (cJSON_HasObjectItem(watch, "stopped_ts"))
@@ -230,11 +235,11 @@ static struct watch_trouble watch_trouble_of(const struct site *site, const cJSO
 	return trouble;
 }
 
-void site_watches(const struct site *site, struct archive *archive)
+void transfer_mount_watches(const struct transfer_mount *transfer, struct archive *archive)
 {
-	json_each(job, site->jobs, "jobs") {
+	json_each(job, transfer->jobs, "jobs") {
 		const int64_t overdue_ms = json_int(json_object(job, "watch"), "overdue_ms", 0);
-		const struct watch_trouble trouble = watch_trouble_of(site, job);
+		const struct watch_trouble trouble = watch_trouble_of(transfer, job);
 		const bool declared = json_true(job, "declared");
 
 		if (!overdue_ms || (declared && !watch_trouble_is_set(&trouble)))

@@ -1,6 +1,6 @@
 /* The reasons to leave a crontab's line as it is, since guarding it could do harm. */
-#ifndef TOOLS_OBJECTIONS_H
-#define TOOLS_OBJECTIONS_H
+#ifndef TOOLS_SKIP_REASON_H
+#define TOOLS_SKIP_REASON_H
 
 #include <stdbool.h>
 
@@ -23,7 +23,7 @@ struct cron_candidate {
 /* Returns a note that says why the line must stay unchanged, or NULL. Call it first with only `line` set. Call
  * it again with all members once the job has a name, to check the guarded command's length and the mount's declarations.
  * The note is valid until str_release(). */
-const char *objection_find(const struct cron_candidate *candidate);
+const char *skip_reason_find(const struct cron_candidate *candidate);
 
 /* Returns true if the command contains the word lokt, loktfs, --trouble or chat-alert.sh. */
 bool command_uses_lokt(const char *command);

@@ -1,5 +1,5 @@
-/* See telling.h. */
-#include "telling.h"
+/* See choice_message.h. */
+#include "choice_message.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -18,7 +18,8 @@
 #define WHY 256
 #define STEPS (3 * WORD_QUOTED + 256)
 
-bool tell_options(const struct options *options, const char *state, const struct text *saved)
+bool choice_message_options(
+	const struct options *options, const char *state, const struct text *saved)
 {
 	struct text text = {.failed = saved->failed};
 
@@ -40,21 +41,21 @@ bool tell_options(const struct options *options, const char *state, const struct
 }
 
 /* Writes what a directory still has, as words that follow its path. */
-static void finding_write(const struct contender *found, char why[WHY])
+static void finding_write(const struct candidate_dir *found, char why[WHY])
 {
-	const struct stock *stock = &found->stock;
-	const struct totals *live = &stock->live;
+	const struct remaining_locks *remaining = &found->remaining;
+	const struct totals *live = &remaining->live;
 
 	if (*found->state.cluster)
 		strcpy(why, "as a host of a cluster");
-	else if (stock->kind == STOCK_SHUT)
-		snprintf(why, WHY, "which cannot be read (%s)", strerror(stock->err));
-	else if (stock->kind == STOCK_IN_USE)
+	else if (remaining->kind == REMAINING_SHUT)
+		snprintf(why, WHY, "which cannot be read (%s)", strerror(remaining->err));
+	else if (remaining->kind == REMAINING_IN_USE)
 		strcpy(why, "which a daemon still uses");
-	else if (stock->err != 0)
+	else if (remaining->err != 0)
 		snprintf(why, WHY, "whose log may have locks and cannot be read (%s)",
-			stock->err == EBADMSG ? "damaged, or of a newer format"
-					      : strerror(stock->err));
+			remaining->err == EBADMSG ? "damaged, or of a newer format"
+						  : strerror(remaining->err));
 	else if (live->holders + live->freezes == 0)
 		strcpy(why, "which has no locks");
 	else
@@ -64,7 +65,8 @@ static void finding_write(const struct contender *found, char why[WHY])
 			live->holders - live->leases, live->leases, live->freezes);
 }
 
-void tell_abandoned(const struct options *options, const struct contender *found, bool refused)
+void choice_message_abandoned(
+	const struct options *options, const struct candidate_dir *found, bool refused)
 {
 	static char words[5][WORD_QUOTED], command[3 * WORD_QUOTED + 64];
 	const char *state = word_quote(words[0], found->state.path);
@@ -117,8 +119,8 @@ static void way_back_write(
 		     : "");
 }
 
-void tell_service_left(
-	const struct options *options, struct choice_verdict verdict, const struct contender *found)
+void choice_message_service_left(const struct options *options, struct choice_verdict verdict,
+	const struct candidate_dir *found)
 {
 	static char words[3][WORD_QUOTED], steps[STEPS];
 	const struct former_state *left = verdict.left;
@@ -144,8 +146,8 @@ void tell_service_left(
 			word_quote(words[2], verdict.state), steps);
 }
 
-void tell_machine_unsure(
-	const struct options *options, const struct contender *found, const char *fresh)
+void choice_message_machine_unsure(
+	const struct options *options, const struct candidate_dir *found, const char *fresh)
 {
 	char words[3][WORD_QUOTED];
 
@@ -157,14 +159,14 @@ void tell_machine_unsure(
 		words[0], word_quote(words[2], fresh));
 }
 
-void tell_taken_over(const struct options *options, const struct machine_mark *mark)
+void choice_message_taken_over(const struct options *options, const struct machine_mark *mark)
 {
 	message(LOG_WARNING,
 		"the state directory %s was last used on %s, and is now this machine's",
 		options->state, mark->host);
 }
 
-void tell_neighbour(const struct options *options, const struct contender *found)
+void choice_message_neighbour(const struct options *options, const struct candidate_dir *found)
 {
 	char words[2][WORD_QUOTED];
 
@@ -176,7 +178,7 @@ void tell_neighbour(const struct options *options, const struct contender *found
 		found->mark.host, words[0], words[0], word_quote(words[1], found->state.path));
 }
 
-void tell_loss(const struct options *options, enum loss loss, uint64_t token, int err)
+void choice_message_loss(const struct options *options, enum loss loss, uint64_t token, int err)
 {
 	if (err != 0)
 		message(LOG_ERR,
@@ -192,7 +194,7 @@ void tell_loss(const struct options *options, enum loss loss, uint64_t token, in
 			loss_advice(loss));
 }
 
-void tell_unnoted(const struct options *options)
+void choice_message_unnoted(const struct options *options)
 {
 	message(LOG_WARNING,
 		"cannot note the state directory of %s: %s; always mount it with state=%s",

@@ -2,7 +2,7 @@
  *
  * Each number has 16 hex digits. One blank follows it, or a line feed after the last number of a line.
  *
- *	REVISION COUNT SEQ SIZE HASH PART_SIZE    the older checkpoint, as in struct mark
+ *	REVISION COUNT SEQ SIZE HASH PART_SIZE    the older checkpoint, as in struct checkpoint_ref
  *	REVISION COUNT SEQ SIZE HASH PART_SIZE    the newer checkpoint
  *	REVISION                                  the older checkpoint's revision, only if pointer::complete is true
  *
@@ -14,10 +14,10 @@
 
 #include "fs/cluster/host/host.h"
 
-#define MARK_LEN (6 * 17)
+#define REF_LEN (6 * 17)
 #define NO_HISTORY (1ULL << 62) /* a revision that etcd never reaches */
 
-static void mark_write(const struct mark *mark, char *text)
+static void checkpoint_ref_write(const struct checkpoint_ref *mark, char *text)
 {
 	sprintf(text,
 		"%016" PRIx64 " %016" PRIx64 " %016" PRIx64 " %016" PRIx64 " %016" PRIx64
@@ -25,31 +25,31 @@ static void mark_write(const struct mark *mark, char *text)
 		mark->revision, mark->count, mark->seq, mark->size, mark->hash, mark->part_size);
 }
 
-static struct mark mark_read(const char *text)
+static struct checkpoint_ref checkpoint_ref_read(const char *text)
 {
-	return (struct mark){hash_bits(text), hash_bits(text + 17), hash_bits(text + 34),
+	return (struct checkpoint_ref){hash_bits(text), hash_bits(text + 17), hash_bits(text + 34),
 		hash_bits(text + 51), hash_bits(text + 68), hash_bits(text + 85)};
 }
 
-void pointer_write(const struct pointer *pointer, char text[POINTER_ROOM])
+void checkpoint_pointer_write(const struct checkpoint_pointer *pointer, char text[POINTER_ROOM])
 {
-	struct mark older = pointer->older;
+	struct checkpoint_ref older = pointer->older;
 
 	if (pointer->complete)
 		older.revision = NO_HISTORY;
-	mark_write(&older, text);
-	mark_write(&pointer->newer, text + MARK_LEN);
+	checkpoint_ref_write(&older, text);
+	checkpoint_ref_write(&pointer->newer, text + REF_LEN);
 	if (pointer->complete)
-		sprintf(text + 2 * MARK_LEN, "%016" PRIx64 "\n", pointer->older.revision);
+		sprintf(text + 2 * REF_LEN, "%016" PRIx64 "\n", pointer->older.revision);
 }
 
-bool pointer_read(struct pointer *pointer, const struct etcd_reply *reply)
+bool checkpoint_pointer_read(struct checkpoint_pointer *pointer, const struct etcd_reply *reply)
 {
-	if (reply->len < 2 * MARK_LEN)
+	if (reply->len < 2 * REF_LEN)
 		return false;
-	*pointer = (struct pointer){mark_read(reply->value), mark_read(reply->value + MARK_LEN),
-		reply->len >= POINTER_ROOM - 1};
+	*pointer = (struct checkpoint_pointer){checkpoint_ref_read(reply->value),
+		checkpoint_ref_read(reply->value + REF_LEN), reply->len >= POINTER_ROOM - 1};
 	if (pointer->complete)
-		pointer->older.revision = hash_bits(reply->value + 2 * MARK_LEN);
+		pointer->older.revision = hash_bits(reply->value + 2 * REF_LEN);
 	return true;
 }

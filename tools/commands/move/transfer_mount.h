@@ -1,11 +1,11 @@
-/* Reads and changes the mount that `lokt export` saves or `lokt import` fills. struct site represents that mount. */
-#ifndef TOOLS_SITE_H
-#define TOOLS_SITE_H
+/* Reads and changes the mount that `lokt export` saves or `lokt import` fills. struct transfer_mount represents that mount. */
+#ifndef TOOLS_TRANSFER_MOUNT_H
+#define TOOLS_TRANSFER_MOUNT_H
 
 #include "archive.h"
 #include "client/mount/mount.h"
 
-struct site {
+struct transfer_mount {
 	struct mount mount;
 	const char *verb; /* "export" or "import", for messages */
 	/* Descriptors of the file "renew" and the folders files/ and declared/ in the mount, or -1; owned. */
@@ -15,25 +15,25 @@ struct site {
 	cJSON *jobs; /* the mount's jobs.json, or NULL if the daemon is too old to have it; owned */
 };
 
-/* site.c */
+/* transfer_mount.c */
 
 /* Finds the mount, checks that this user is an admin there, and reads its status. `flag` is the value of --mount, or
- * NULL. Returns CODE_OK, or another exit code after a message. Call site_close() in either case. */
-int site_open(struct site *site, const char *verb, const char *flag);
-void site_close(struct site *site);
+ * NULL. Returns CODE_OK, or another exit code after a message. Call transfer_mount_close() in either case. */
+int transfer_mount_open(struct transfer_mount *transfer, const char *verb, const char *flag);
+void transfer_mount_close(struct transfer_mount *transfer);
 
 /* Reads the mount's status.json and jobs.json again. Returns false after a message. */
-bool site_read(struct site *site);
+bool transfer_mount_read(struct transfer_mount *transfer);
 
 /* Returns the member `key` of a JSON object, such as the mount's status, or NULL if there is none. */
-const cJSON *site_member(const cJSON *object, const char *key);
+const cJSON *transfer_mount_member(const cJSON *object, const char *key);
 
-/* Adds the mount's leases, cooldowns and freezes to an archive, as site::status shows them. */
-void site_terms(const struct site *site, struct archive *archive);
+/* Adds the mount's leases, cooldowns and freezes to an archive, as transfer_mount::status shows them. */
+void transfer_mount_terms(const struct transfer_mount *transfer, struct archive *archive);
 
 /* Adds the mount's watched jobs to an archive, and sorts the archive. A job whose watch comes from a declaration is added
  * only if it has failed or is overdue. */
-void site_watches(const struct site *site, struct archive *archive);
+void transfer_mount_watches(const struct transfer_mount *transfer, struct archive *archive);
 
 /* Writes a summary of an archive, such as "1 freeze, 3 leases, 0 cooldowns and 7 files". Watches and declarations are
  * mentioned only if there are any. Items that an import leaves out are not counted. */
@@ -42,25 +42,25 @@ void counts_spell(char out[128], const struct archive *archive);
 /* declarations.c */
 
 /* Adds the mount's declarations to an archive. Returns false after a message. */
-bool site_declarations(const struct site *site, struct archive *archive);
+bool transfer_mount_declarations(const struct transfer_mount *transfer, struct archive *archive);
 
 /* Returns the reason why the archive's declaration `file` cannot be imported into the mount, or NULL if it can. */
-const char *declaration_conflict(
-	const struct site *site, const struct archive *archive, const struct declared_file *file);
+const char *declaration_conflict(const struct transfer_mount *transfer,
+	const struct archive *archive, const struct declared_file *file);
 
 /* Creates the archive's declarations that the mount lacks. Returns false after a message. Call it after the other items
  * are imported: declarations count towards the mount's limits, but are never refused by them. */
-bool declarations_put(const struct site *site, const struct archive *archive);
+bool declarations_put(const struct transfer_mount *transfer, const struct archive *archive);
 
 /* conflict.c */
 
 /* Checks whether an archive can be imported, without changing the mount. It marks the items that the mount already has,
  * and those that the import will leave out. Returns CODE_OK, or another exit code after printing the conflicts. */
-int conflicts_find(const struct site *site, struct archive *archive);
+int conflicts_find(const struct transfer_mount *transfer, struct archive *archive);
 
 /* limits.c */
 
 /* Returns false, after a message, if the items that an import would add exceed a limit of the mount. */
-bool limits_check(const struct site *site, const struct archive *archive);
+bool limits_check(const struct transfer_mount *transfer, const struct archive *archive);
 
 #endif

@@ -105,7 +105,7 @@ static bool grant_see(cJSON *event, void *search)
 	return false;
 }
 
-void losers_say(const struct mount *mount, const cJSON *before, const cJSON *after)
+void lost_access_say(const struct mount *mount, const cJSON *before, const cJSON *after)
 {
 	struct search search = {before, after, 0, cJSON_CreateObject()};
 	cJSON *status = mount_status(mount, NULL);

@@ -13,22 +13,22 @@
 
 #define UNKNOWN UINT64_MAX /* the last serial number that a previous server has used */
 
-void authorship_init(struct cluster *cluster)
+void clone_detector_init(struct cluster *cluster)
 {
-	cluster->committer->authorship =
-		(struct authorship){.ordinal = cluster->membership->ordinal, .serial = UNKNOWN};
+	cluster->committer->clone_detector =
+		(struct clone_detector){.ordinal = cluster->membership->ordinal, .serial = UNKNOWN};
 }
 
 /* The clocks of two copies can agree to the nanosecond, so the batch gets a random mark. The mark is subtracted from the
  * time, because adding it would make the cluster's clock run fast. */
-void authorship_sign(struct cluster *cluster, struct batch *batch, uint64_t serial)
+void clone_detector_sign(struct cluster *cluster, struct batch *batch, uint64_t serial)
 {
-	struct authorship *last = &cluster->committer->authorship;
+	struct clone_detector *last = &cluster->committer->clone_detector;
 	const uint32_t ordinal = batch->sender.ordinal;
 
 	batch->report.time_ns -= cluster->ops.draw(cluster->ops.context) % SIGNATURE_NS;
 	if (ordinal != last->ordinal || serial != last->serial)
-		*last = (struct authorship){.ordinal = ordinal,
+		*last = (struct clone_detector){.ordinal = ordinal,
 			.serial = serial,
 			.inherited = ordinal == last->ordinal && last->serial == UNKNOWN};
 	last->built[1] = last->built[0];
@@ -43,7 +43,7 @@ static bool signature_matches(struct signature signature, const struct report *r
 
 bool session_is_usurped(const struct cluster *cluster, const struct session *session)
 {
-	const struct authorship *last = &cluster->committer->authorship;
+	const struct clone_detector *last = &cluster->committer->clone_detector;
 	const uint64_t serial = session->serial - 1; /* of its last batch */
 
 	if (session->id.ordinal != last->ordinal)
@@ -58,7 +58,7 @@ bool session_is_usurped(const struct cluster *cluster, const struct session *ses
 
 /* The ids change first. If the server crashed after own_lose() with the old mount id, the next one would join under it, and
  * so end the other copy's session. Rule "copy". */
-void authorship_check(struct cluster *cluster, const struct machine *machine)
+void clone_detector_check(struct cluster *cluster, const struct machine *machine)
 {
 	const struct session *newest =
 		session_with(machine, BY_MOUNT, cluster->membership->mount, NULL);

@@ -1,5 +1,5 @@
-/* See survey.h. */
-#include "survey.h"
+/* See state_dir_scan.h. */
+#include "state_dir_scan.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -24,8 +24,8 @@
 
 #define TAIL (CHAIN_HEX + 3) /* a line ends with its hash, a quote, a brace and a newline */
 
-/* Completes a contender that has its path. Returns false if no record connects it with the mount point. */
-static bool contender_read(struct contender *found, const char *mountpoint)
+/* Completes a candidate that has its path. Returns false if no record connects it with the mount point. */
+static bool candidate_dir_read(struct candidate_dir *found, const char *mountpoint)
 {
 	const char *path = found->state.path;
 
@@ -41,9 +41,9 @@ static bool contender_read(struct contender *found, const char *mountpoint)
 
 /* Adds `name` in `base`, or `base` itself. */
 static void entry_search(
-	struct survey *survey, const char *mountpoint, const char *base, const char *name)
+	struct state_dir_scan *scan, const char *mountpoint, const char *base, const char *name)
 {
-	struct contender found = {0};
+	struct candidate_dir found = {0};
 	char path[PATH_MAX];
 
 	if (snprintf(path, sizeof(path), "%s%s%s", base, *name ? "/" : "", name) >= PATH_MAX)
@@ -51,25 +51,25 @@ static void entry_search(
 	if (strncmp(name, STATE_LINK, strlen(STATE_LINK)) != 0 ||
 		readlink(path, found.state.path, PATH_MAX - 1) < 0)
 		strcpy(found.state.path, path);
-	/* survey::own has that directory already, and judging its mark again could take a second. */
-	if (strcmp(found.state.path, survey->own.state.path) == 0 &&
-		survey->own.match != MARK_OTHER && survey->own.since_ns)
+	/* state_dir_scan::own has that directory already, and judging its mark again could take a second. */
+	if (strcmp(found.state.path, scan->own.state.path) == 0 && scan->own.match != MARK_OTHER &&
+		scan->own.since_ns)
 		return;
-	if (contender_read(&found, mountpoint))
-		array_add(&survey->found, found);
+	if (candidate_dir_read(&found, mountpoint))
+		array_add(&scan->found, found);
 }
 
-static void base_search(struct survey *survey, const char *mountpoint, const char *base)
+static void base_search(struct state_dir_scan *scan, const char *mountpoint, const char *base)
 {
 	DIR *dir = base ? opendir(base) : NULL;
 	const struct dirent *entry;
 
 	if (!dir)
 		return;
-	entry_search(survey, mountpoint, base, "");
+	entry_search(scan, mountpoint, base, "");
 	while ((entry = readdir(dir)))
 		if (entry->d_name[0] != '.' && entry->d_type != DT_REG)
-			entry_search(survey, mountpoint, base, entry->d_name);
+			entry_search(scan, mountpoint, base, entry->d_name);
 	closedir(dir);
 }
 
@@ -86,50 +86,50 @@ static const char *base_of_owner(const char *mountpoint, char base[PATH_MAX])
 	return base;
 }
 
-void survey_read(const struct options *options, struct survey *survey)
+void state_dir_scan_read(const struct options *options, struct state_dir_scan *scan)
 {
 	const char *mountpoint = options->mountpoint;
-	struct contender noted = {.noted = true};
+	struct candidate_dir noted = {.noted = true};
 	char base[PATH_MAX], *own = geteuid() == 0 ? NULL : directory_default();
 
-	*survey = (struct survey){.own.match = MARK_NONE};
-	snprintf(survey->own.state.path, PATH_MAX, "%s", options->state);
+	*scan = (struct state_dir_scan){.own.match = MARK_NONE};
+	snprintf(scan->own.state.path, PATH_MAX, "%s", options->state);
 	notes_read_state(mountpoint, &noted.state);
-	survey->own.noted = *noted.state.path && !*noted.state.cluster &&
+	scan->own.noted = *noted.state.path && !*noted.state.cluster &&
 		place_is_same(noted.state.path, options->state);
-	contender_read(&survey->own, mountpoint);
-	if (*noted.state.path && !survey->own.noted && contender_read(&noted, mountpoint))
-		array_add(&survey->found, noted);
-	base_search(survey, mountpoint, DIRECTORY_OF_ROOT);
-	base_search(survey, mountpoint, own);
-	base_search(survey, mountpoint, place_in_home(mountpoint, base));
-	base_search(survey, mountpoint, base_of_owner(mountpoint, base));
+	candidate_dir_read(&scan->own, mountpoint);
+	if (*noted.state.path && !scan->own.noted && candidate_dir_read(&noted, mountpoint))
+		array_add(&scan->found, noted);
+	base_search(scan, mountpoint, DIRECTORY_OF_ROOT);
+	base_search(scan, mountpoint, own);
+	base_search(scan, mountpoint, place_in_home(mountpoint, base));
+	base_search(scan, mountpoint, base_of_owner(mountpoint, base));
 	free(own);
 }
 
-void survey_finish(struct survey *survey)
+void state_dir_scan_finish(struct state_dir_scan *scan)
 {
-	array_finish(&survey->found);
+	array_finish(&scan->found);
 }
 
-void survey_stock(struct contender *found)
+void state_dir_scan_remaining(struct candidate_dir *found)
 {
 	int dir = open(found->state.path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	struct stock *stock = &found->stock;
+	struct remaining_locks *remaining = &found->remaining;
 	struct member member;
 
 	if (dir < 0)
-		*stock = (struct stock){.kind = STOCK_SHUT, .err = errno};
+		*remaining = (struct remaining_locks){.kind = REMAINING_SHUT, .err = errno};
 	else if (member_read(dir, &member) == 0)
 		snprintf(found->state.cluster, sizeof(found->state.cluster), "%s", member.name);
 	else if (!*found->state.cluster && directory_in_use(dir))
-		stock->kind = STOCK_IN_USE;
+		remaining->kind = REMAINING_IN_USE;
 	else if (!*found->state.cluster)
-		stock->err = recovery_peek(dir, &stock->live, &(uint64_t){0});
+		remaining->err = recovery_peek(dir, &remaining->live, &(uint64_t){0});
 	file_close(&dir);
 }
 
-struct former_state survey_former(struct named_state *state, const char *mountpoint)
+struct former_state state_dir_scan_former(struct named_state *state, const char *mountpoint)
 {
 	struct former_state former = {.path = state->path};
 	int dir = open(state->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -164,7 +164,8 @@ static bool line_differs(int dir, const struct segment *segment, const struct pr
 	return differs;
 }
 
-bool survey_log(int dir, const char *path, const struct progress *noted, struct log_look *look)
+bool state_dir_scan_log(
+	int dir, const char *path, const struct progress *noted, struct log_look *look)
 {
 	struct segment *segments = NULL;
 

@@ -1,5 +1,5 @@
-/* See objections.h. No rule parses the shell's syntax, so each also applies inside quotes. */
-#include "objections.h"
+/* See skip_reason.h. No rule parses the shell's syntax, so each also applies inside quotes. */
+#include "skip_reason.h"
 
 #include <errno.h>
 #include <pwd.h>
@@ -156,15 +156,15 @@ static bool is_barred(const struct cron_candidate *candidate)
 }
 
 /* The first row that applies gives the note, so a row may rely on those above it. */
-static const struct objection {
+static const struct skip_reason {
 	bool (*applies)(const struct cron_candidate *candidate);
 	const char *expression; /* matched against the command, if `applies` is NULL */
 	bool in_scripts;        /* also search the scripts that the command names */
 	const char *note;
-} objections[] = {
+} skip_reasons[] = {
 	{.applies = is_unreadable,
 		.note = "it is not a job, a variable or a comment, or it has a byte order mark"},
-	{.applies = is_managed, /* objection_find() puts the tool's name in front */
+	{.applies = is_managed, /* skip_reason_find() puts the tool's name in front */
 		.note = "would put the old line back" SEE_CRON("Jobs that a tool writes")},
 	{.applies = is_too_long, .note = "it would be too long for Debian's cron" SEE_NOTES},
 	{.expression = LOKT ".*\\b(guard|run)\\s",
@@ -218,24 +218,24 @@ static const struct objection {
 		.note = "a declaration would refuse the job's lock; lokt declare lists the declarations"},
 };
 
-static bool objection_applies(
-	const struct objection *objection, const struct cron_candidate *candidate)
+static bool skip_reason_applies(
+	const struct skip_reason *skip_reason, const struct cron_candidate *candidate)
 {
-	if (objection->applies)
-		return objection->applies(candidate);
-	return expression_matches(objection->expression, candidate->line->command) ||
-		(objection->in_scripts &&
-			named_scripts_match(candidate->line, objection->expression));
+	if (skip_reason->applies)
+		return skip_reason->applies(candidate);
+	return expression_matches(skip_reason->expression, candidate->line->command) ||
+		(skip_reason->in_scripts &&
+			named_scripts_match(candidate->line, skip_reason->expression));
 }
 
-const char *objection_find(const struct cron_candidate *candidate)
+const char *skip_reason_find(const struct cron_candidate *candidate)
 {
 	const void *mark = str_mark();
-	const struct objection *found = NULL;
+	const struct skip_reason *found = NULL;
 
-	for (size_t i = 0; !found && i < sizeof(objections) / sizeof(*objections); i++)
-		if (objection_applies(&objections[i], candidate))
-			found = &objections[i];
+	for (size_t i = 0; !found && i < sizeof(skip_reasons) / sizeof(*skip_reasons); i++)
+		if (skip_reason_applies(&skip_reasons[i], candidate))
+			found = &skip_reasons[i];
 	str_release(mark);
 	if (found && found->applies == is_managed)
 		return str("%s %s", candidate->line->manager, found->note);
