@@ -12,7 +12,8 @@ MANUAL = Path(__file__).resolve().parents[3] / "tools/docs/lokt-guard.7.md"
 READER = Path(__file__).resolve().parents[2] / "harness/manual"
 SAFETY, PROGRESS = "WHICH RECIPE IS SAFE", "WHICH JOB SURVIVES"
 AIMED = {"signal", "break"}  # these faults are meant to end a job, so the second table lacks them
-COLUMNS = {"upgrade": "server", "restart": "daemon"}  # the two headings of the manual that have another name here
+# The headings of the manual that have another name here.
+COLUMNS = {"handover": "server", "single restart": "daemon", "cluster restart": "host"}
 
 
 class Answer(enum.Enum):
