@@ -15,7 +15,7 @@ check "the guide shortens the lease" grep -q 'shorten 30m to 2m' section
 check "the guide skips the last step after a cancel" grep -q 'Skip the last step after a cancel' section
 grep '^lokt lock staging' section | sed 's/ 30m / 2m /' >first
 sed 's/ 2m / 5s /' first >first-brief # for the lease whose expiry the test awaits
-grep -E '^lokt (renew|guard) staging' section >middle
+"$MANUAL" text "$lib_tree/tools/docs/README.md" 'Using guard inside a step' | grep -E '^lokt (renew|guard) staging' >middle
 grep '^lokt unlock staging' section >last
 
 # step PIPELINE FILE: runs one step as a runner does, in a strict shell of its own.

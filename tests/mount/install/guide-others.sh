@@ -12,7 +12,7 @@ install -m 666 /dev/null ran
 for file in db.gz sales.{csv,log}; do install -m 666 /dev/null "$file"; done
 mkfifo -m 666 gate
 # The jobs, and never the real systemctl.
-for job in {deploy,hotfix,migrate,search,rebuild,backup,mirror,dump,photos,rotate,invoices,export,upload,copy,thumbs,scrub}.sh \
+for job in {deploy,hotfix,migrate,search,rebuild,backup,mirror,dump,photos,rotate,invoices,export,upload,copy,scrub}.sh \
 	{queue,import,fetch,send,cleanup}.sh indexer scheduler bin/systemctl; do
 	printf '#!/bin/sh\nbasename "$0" .sh >>ran\n' | install /dev/stdin "$job"
 done
@@ -183,6 +183,14 @@ declares "'prod-*'"
 gives 0 "$ada:$team" "lokt freeze 'prod-*'"
 gives 0 "$bob:$team" "lokt guard prod-web --ignore-freeze"
 ran_is "a member's hotfix" hotfix
+
+# ---- a name that is declared for root: a colleague who copies the crontab entry is refused ----
+check "before the declaration" as "$bob" lokt guard backup --try -- true
+declares "backup --user root"
+as "$bob" lokt guard backup --try -- ./backup.sh 2>>output
+same "the colleague's backup" 4 $?
+check "root's backup" lokt guard backup --try -- ./backup.sh
+ran_is "the declared name" backup
 
 # ---- a pool of GPUs: each job gets cards that no other user has ----
 printf '#!/bin/sh\necho "$CUDA_VISIBLE_DEVICES" >>ran\n' | install /dev/stdin train.py

@@ -10,7 +10,11 @@ need python3 flock hostname
 # lokt-jobs(7) and lokt-cron(7) are typed at the place where the guide refers to them.
 guide=$T/guide.md
 cat "$lib_tree"/tools/docs/lokt-{jobs,cron}.7.md >"$T/inserted.md"
-sed "/^## A watched cron job/r $T/inserted.md" "$lib_tree/tools/docs/README.md" >"$guide"
+# The step that uses guard belongs between a pipeline's first and last step, so it gets a lease around it.
+printf '\n```sh\nlokt %s --owner "ci-$BUILD_ID"\n```\n' 'lock staging 30m' >"$T/first.md"
+printf '\n```sh\nlokt %s --owner "ci-$BUILD_ID"\n```\n' 'unlock staging' >"$T/last.md"
+sed -e "/^## A watched cron job/r $T/inserted.md" -e "/^### Using guard inside a step/r $T/first.md" \
+	-e "/^### Freeing the lock sooner/r $T/last.md" "$lib_tree/tools/docs/README.md" >"$guide"
 # A job in the background is a stand-in, so that no check depends on the time. boot.sh tests --boot.
 # The crontab's line runs too, so the board has one more run of the backup.
 rules=(--skip '^ssh |^job_type |tools/install|systemctl --user|crontab -l|/etc/cron.d|d=DIR|chattr|rm -rf' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
@@ -31,7 +35,7 @@ follow() {
 	count=$(env -C "$home" -u XDG_STATE_HOME -u LOKT_OWNER -u LOKT_AGENT_ID HOME="$home" PATH="$home/.local/bin:$PATH" \
 		TMPDIR="$T" PYTHONUTF8=1 BRANCH=feature/login BUILD_ID=7 python3 "$lib_tree/tests/harness/transcript.py" "$guide" "${rules[@]}" \
 		"${@:2}") || fail "the guide is wrong for $1"
-	same "the commands in the guide" 101 "$count"
+	same "the commands in the guide" 104 "$count"
 }
 
 # The sentences name flags too.

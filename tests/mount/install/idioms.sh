@@ -297,7 +297,7 @@ same "the idioms of each file" "$(
 		1 examples/cron.sh
 		3 examples/deploy.sh
 		3 fs/files/views/readme.txt
-		25 tools/docs/README.md
+		26 tools/docs/README.md
 		3 tools/docs/lokt-cluster.7.md
 		6 tools/docs/lokt-cron.7.md
 		1 tools/docs/lokt-guard.7.md
@@ -312,7 +312,7 @@ same "those that take something, and those with files alone" "81 30" "${#takers[
 
 # Without BUILD_ID, all pipelines would have one label.
 mapfile -t pipelines < <(for i in "${!idioms[@]}"; do [[ ${idioms[i]} != *BUILD_ID* ]] || echo "$i"; done)
-same "idioms with BUILD_ID" 3 ${#pipelines[@]}
+same "idioms with BUILD_ID" 4 ${#pipelines[@]}
 BUILD_ID='' launch "${pipelines[@]}"
 stop "without BUILD_ID"
 rm -f "$M"/freezes/*
