@@ -19,7 +19,8 @@ const struct carry_promise *promise_find(const struct promises *promises, uint64
 	return NULL;
 }
 
-/* Writes one that is in the log over one that is not, or over itself: it counts whatever the next line's number is. */
+/* Overwrites `promise` with `from`, a promise whose line is in the log. Sets `seq` to 0, so that the promise stays
+ * valid whatever numbers later lines get. `unique` is written last, in case the server crashes halfway. */
 static void promise_write(struct carry_promise *promise, const struct carry_promise *from)
 {
 	if (promise->unique != from->unique) {

@@ -32,7 +32,7 @@ static void block_free(struct spool *spool, uint32_t index)
 	spool->free = index;
 }
 
-/* Returns 0 if all blocks are in use. */
+/* Allocates a block and returns its index, or 0 if all blocks are in use. */
 static uint32_t block_take(struct spool *spool)
 {
 	struct spool_shared *shared = spool->shared;
@@ -54,7 +54,7 @@ static void chain_free(struct spool *spool, uint32_t index)
 	}
 }
 
-/* Leaves a copy without users, for the next sweep. */
+/* Sets the reference count of a saved request to 0, and lists the request for the next spool_sweep(). */
 static void copy_list(struct spool *spool, uint32_t copy)
 {
 	spool->shared->blocks[copy].users = 0;
@@ -63,7 +63,8 @@ static void copy_list(struct spool *spool, uint32_t copy)
 	spool->n_dropped++;
 }
 
-/* Marks the blocks of a copy with a user. Returns false if they do not fit its length, or belong to another copy. */
+/* Marks the blocks of the saved request that begins at `index` as used. Returns false if the chain is corrupt, for
+ * example if it is too long for the request or shares a block with another request. */
 static bool chain_mark(struct spool_shared *shared, uint32_t index)
 {
 	const size_t len = len_of(shared->blocks[index].data);
@@ -77,7 +78,8 @@ static bool chain_mark(struct spool_shared *shared, uint32_t index)
 	return index == 0 && len >= HEADER && len <= SPOOL_INTAKE;
 }
 
-/* Finds the copies and the free blocks. Returns false if a copy is corrupt. */
+/* Rebuilds the list of free blocks, and lists each saved request for the next spool_sweep(). Returns false if a
+ * saved request is corrupt. */
 static bool blocks_check(struct spool *spool)
 {
 	struct spool_shared *shared = spool->shared;
@@ -95,7 +97,8 @@ static bool blocks_check(struct spool *spool)
 	return true;
 }
 
-/* Copies the requests of the intake. The one at `used` counts too: the server may have crashed right after the read. */
+/* Saves the requests that the previous server left in the read buffer, and empties that buffer. This includes a
+ * request at the offset `used`, since that server may have crashed between the read and spool_advance(). */
 static void intake_save(struct spool *spool)
 {
 	const struct spool_shared *shared = spool->shared;
@@ -129,7 +132,8 @@ void spool_advance(struct spool *spool, size_t len)
 	struct spool_shared *shared = spool->shared;
 	const size_t used = shared->used + aligned(len);
 
-	/* The old bytes may be the data of a write, and must never pass for a request. */
+	/* Clear the place of the next request's header. The old bytes there may be the data of a write, which the
+	 * next server must never mistake for a request. */
 	memset(shared->intake + used, 0, HEADER);
 	in_this_order();
 	shared->used = (uint32_t)used;
@@ -144,7 +148,7 @@ void spool_rewind(struct spool *spool)
 {
 	const uint32_t none = 0;
 
-	in_this_order(); /* after the copies */
+	in_this_order(); /* spool_add() must be done before the buffer is emptied */
 	spool->shared->used = 0;
 	in_this_order();
 	memcpy(spool->shared->intake, &none, sizeof(none));
