@@ -14,14 +14,17 @@
 #include "fs/system/fuse/wire.h"
 #include "removed.h"
 
-#define FILES_FORMAT 2 /* a program with an older format mistakes lines about files for damage */
-#define UNSEEN (1ULL << 20) /* more than the changes between two lines */
+/* The oldest format of the log that has files. An older program mistakes lines about files for damage. */
+#define FILES_FORMAT 2
+/* Added to a file's version if its contents on the disk differ from the log. It exceeds the number of changes that a
+ * file can have between two log lines. */
+#define UNSEEN (1ULL << 20)
 
-/* Contents that are missing or cut. */
+/* Counts the files whose contents are missing or truncated, and describes the first of them for the warning. */
 struct contents_loss {
 	unsigned count;
-	char path[PATH_ROOM]; /* of the first */
-	uint64_t has, had;    /* its bytes, now and by the log */
+	char path[PATH_ROOM]; /* of the first such file */
+	uint64_t has, had;    /* its size on the disk, and according to the log */
 };
 
 static void loss_add(struct contents_loss *loss, const struct node *node, uint64_t has)
@@ -42,7 +45,8 @@ static bool is_later(int64_t ns, int64_t logged_ns)
 	return ns > logged_ns && (uint64_t)ns - (uint64_t)logged_ns > 1000000;
 }
 
-/* Compares a file with its contents on the disk. */
+/* Updates a file in the engine if its contents on the disk are too short, and counts that in `loss`. If `unseen` is
+ * true, also updates the file if its contents are longer or newer than the engine says. */
 static void contents_compare(
 	struct host *host, const struct node *node, bool unseen, struct contents_loss *loss)
 {
@@ -120,8 +124,8 @@ uint64_t files_above(const struct host *host, const struct host *other)
 	return 1 + (ours > theirs ? ours : theirs);
 }
 
-/* Returns the record that gives this name to a file of another host. The file is created, or gets another name if it is
- * here already. */
+/* Returns the record that adds `entry`, a name from another log, to `folder` in this engine. The record creates the
+ * file `number`, or is a hard link if that file exists already. */
 static struct record name_record(const struct engine *engine, const struct dentry *entry,
 	const struct node *folder, uint64_t number)
 {
@@ -135,7 +139,9 @@ static struct record name_record(const struct engine *engine, const struct dentr
 	return record;
 }
 
-/* Adds one name. A folder of the other host has no use for its `version`, which holds the number of the same folder here. */
+/* Adds one name from the other log to `engine`, unless that name is taken. Two folders of the same name are merged.
+ * Each folder of the other log keeps the number of its counterpart in `engine` in node::version, which folders do
+ * not otherwise use. */
 static int entry_join(struct engine *engine, const struct dentry *entry, uint64_t raise,
 	struct files_joined *joined)
 {
@@ -196,8 +202,8 @@ static void room_make(struct host *host)
 		files_sweep(host);
 }
 
-/* Returns true if the disk has room for a new name, if need be without the removed files. A name needs room only in
- * the log. */
+/* Returns true if the disk has room for a new name, which needs only a line in the log. If the disk is full, first
+ * frees the contents of deleted files. */
 static bool disk_has_room(struct host *host)
 {
 	if (reserve_fits_more(&host->journal.disk) ||
@@ -233,7 +239,8 @@ static int local_change(
 	return 0;
 }
 
-/* Writes to a file, as contents_write() does. If the disk is full, it first frees the contents of deleted files. */
+/* Writes to a file, as contents_write() does. If the disk is full, frees the contents of deleted files and tries
+ * again. */
 static int files_store(
 	struct host *host, const struct node *node, const char *data, size_t len, uint64_t offset)
 {

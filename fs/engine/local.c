@@ -20,7 +20,7 @@
 #include "host.h"
 #include "takeover.h"
 
-#define SYNC_PACE_NS 200000000 /* between two syncs in the background */
+#define SYNC_PACE_NS 200000000 /* the least time between two background syncs */
 
 static bool local_open(struct host *host, const struct host_setup *setup)
 {
@@ -46,12 +46,13 @@ static int log_renew(struct host *host)
 	return err == 0 ? journal_renew(&host->journal) : err;
 }
 
-/* Tries to make the log one that can be written again, and to write what is owed. */
+/* Tries to make the log writable again, and to write the lines that its failure has left unwritten. */
 static void log_retry(struct host *host)
 {
 	int err, mended;
 
-	host_flush(host); /* or a checkpoint would have what is still to be logged */
+	/* Flush first, or a new checkpoint would include changes whose lines are not logged yet. */
+	host_flush(host);
 	err = mended = journal_mend(&host->journal);
 	if (mended == EEXIST)
 		err = log_take_over(host);
@@ -88,7 +89,8 @@ static void background_sync(struct host *host, uint64_t now_ns)
 	host->sync.restarted = false;
 }
 
-/* A batch that overran the margin of a full disk fails alone: the log is tried again at once. */
+/* Logs and answers the current batch, and begins a new segment if one is due. If the batch has failed for lack of
+ * disk space, retries the log at once, so that later batches need not fail too. */
 static void local_flush(struct host *host)
 {
 	struct journal *journal = &host->journal;
@@ -112,7 +114,8 @@ static void local_look(struct host *host)
 
 static void local_step(struct host *host, struct event *event)
 {
-	if (event->kind == EVENT_ACK) /* it needs the verdict after all earlier lines */
+	/* An acknowledgement needs the jobs' current health, which the engine updates only as lines are logged. */
+	if (event->kind == EVENT_ACK)
 		host_flush(host);
 	if (event->now.mono_ns == 0)
 		event->now = clock_now();
@@ -121,7 +124,8 @@ static void local_step(struct host *host, struct event *event)
 		effects_answer(host->fx, event->request, event->id, ERR_STOPPING);
 	else
 		engine_step(host->engine, event, host->fx);
-	/* The next event must see a change, and needs a checkpoint for the tokens after a jump. */
+	/* Log a file change or an import at once. The next event must see the change, and if an import made the
+	 * tokens jump, it needs a checkpoint that reserves the new tokens. */
 	if (event->kind == EVENT_CHANGE || event->kind == EVENT_IMPORT)
 		host_flush(host);
 }
@@ -144,7 +148,9 @@ static void local_tick(struct host *host, const struct now *now)
 		log_retry(host);
 	if (host->contents->sweep_ns <= now->mono_ns)
 		files_sweep(host);
-	do { /* once at least: the engine does not know yet that the machine slept */
+	/* Tick at least once, since the engine's deadline does not yet allow for any time that the machine has
+	 * slept. */
+	do {
 		struct event event = {.kind = EVENT_TICK, .now = *now};
 
 		host_flush(host);
@@ -191,7 +197,8 @@ static uint64_t local_adopt(struct host *host, const struct carry_file *file, vo
 	return !request || engine_adopt(host->engine, id, request) ? id : 0;
 }
 
-/* Ends the holds of this mount that nobody has a descriptor of: rule 5. */
+/* Ends the holds that this mount has granted and that no open file has adopted after a restart (rule 5 in
+ * ../serve/revival.h). */
 static void unclaimed_prune(struct host *host, uint64_t first_token)
 {
 	struct event event = {.kind = EVENT_CLOSE, .reason = REASON_UNKNOWN};
@@ -206,7 +213,8 @@ static void unclaimed_prune(struct host *host, uint64_t first_token)
 	}
 }
 
-/* What the engine is to know of the log that was replayed. */
+/* Builds the EVENT_RECOVER that tells the engine about the replayed log: whether that log is from this boot, whether
+ * it can be trusted, and the least token to grant next. */
 static struct event recover_event(const struct host *host)
 {
 	const struct recovery *found = &host->journal.found;
@@ -215,18 +223,19 @@ static struct event recover_event(const struct host *host)
 	event.same_boot = strcmp(found->boot, host->journal.boot) == 0;
 	event.run_is_new = strcmp(found->files_boot, host->journal.boot) == 0;
 	event.trusted = !found->damaged && (event.same_boot || !found->boot[0]);
-	if (found->damaged ||
-		host->journal.disk.count == 0) /* what is lost may have granted any token */
+	/* Lost lines may have granted any token, so take the upper bound from the file "tokens". */
+	if (found->damaged || host->journal.disk.count == 0)
 		event.token = note_tokens(host->journal.disk.dir);
-	if (found->torn &&
-		event.token < host_next_token(host) + EFFECTS_MAX) /* by the rest of that batch */
+	/* If the last line is cut short, skip the tokens that the rest of its batch may have granted. */
+	if (found->torn && event.token < host_next_token(host) + EFFECTS_MAX)
 		event.token = host_next_token(host) + EFFECTS_MAX;
 	if (found->damaged && event.token == 0)
 		event.token = (uint64_t)clock_now().wall_ms * 1000;
 	return event;
 }
 
-/* Logs that tokens jump, since the log was lost or is a backup. Returns the next token, or 0 if they need not. */
+/* Logs a jump of the tokens if the log was lost or restored from a backup. Returns the next token, or 0 if no jump
+ * is needed. */
 static uint64_t jump_record(struct host *host, bool again)
 {
 	struct journal *journal = &host->journal;
@@ -253,8 +262,9 @@ static uint64_t jump_record(struct host *host, bool again)
 	return record->next_token;
 }
 
-/* Logs the settings of a start that found an older format after a reboot. The new file must have been begun by now, since
- * an older program would replay the old one under rules that it does not know. */
+/* Logs the settings when the daemon starts after a reboot and finds a log in an older format. If no segment in the
+ * new format has been begun by now, marks the log as failed instead, because an older program would replay the old
+ * segment under rules that it does not know. */
 static void outdated_configure(struct host *host, const struct settings *settings)
 {
 	struct journal *journal = &host->journal;
@@ -293,7 +303,8 @@ static void local_start(struct host *host, const struct settings *settings, int 
 	host_flush(host);
 	if (settings && outdated)
 		outdated_configure(host, settings);
-	/* Who was to be answered after a sync may be told so by us; and a log that nobody knows is safe from here on. */
+	/* Sync on a new mount, so that the recovered log survives a power failure. Also sync if the previous server
+	 * died during a sync, since this server may send the replies that waited for it. */
 	if (!again || journal->seen->syncing)
 		journal->seen->syncing = journal_sync(journal) != 0;
 	host->sync.restarted = again;

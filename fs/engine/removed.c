@@ -9,7 +9,7 @@
 #include "fs/system/clock.h"
 #include "fs/system/fuse/wire.h"
 
-/* The beginning of a copy. The contents follow. */
+/* The header of a removed file's copy in the state directory. The file's contents follow it. */
 struct copy_head {
 	uint64_t mode, uid, gid, size, version, request;
 	int64_t atime_ns, mtime_ns, ctime_ns;
@@ -17,7 +17,7 @@ struct copy_head {
 
 #define HEAD sizeof(struct copy_head)
 
-/* Turns 0 or an errno into the result of an errand. */
+/* Converts 0 or an errno into what errand::run returns: 0, or -1 with errno set. */
 static ssize_t errand_result(int err)
 {
 	errno = err;
@@ -37,7 +37,7 @@ static ssize_t errand_write(const struct errand *errand, int dir)
 		errand->in, errand->len, errand->offset));
 }
 
-/* errand::offset is the new size. */
+/* Resizes a removed file's copy to errand::offset bytes. */
 static ssize_t errand_resize(const struct errand *errand, int dir)
 {
 	return errand_result(contents_resize(
@@ -50,7 +50,8 @@ static ssize_t errand_remove(const struct errand *errand, int dir)
 	return 0;
 }
 
-/* Runs an errand on the copy of a file. A copy that a stalled disk cannot remove stays until removed_clean(). */
+/* Runs a disk operation on the copy of the removed file `number`, and returns its result. If a stalled disk keeps a
+ * copy from being deleted, the copy stays until removed_clean(). */
 static ssize_t copy_access(struct host *host, uint64_t number, struct errand errand)
 {
 	errand.context = host->contents;
@@ -90,7 +91,7 @@ static void load_add(struct node_load *load, const struct node *node, int sign)
 	load->kib += (uint64_t)(sign * (int64_t)node->charged);
 }
 
-/* Returns true if `count` more files with `kib` more would be within the limits. */
+/* Returns true if `load` stays within the limits on removed files after `count` files and `kib` KiB are added. */
 static bool load_fits(
 	const struct host *host, const struct node_load *load, uint64_t count, uint64_t kib)
 {
@@ -98,7 +99,7 @@ static bool load_fits(
 		load->kib + kib <= change_room(host->engine, 0, LIMIT_SPACE).total;
 }
 
-/* Ends a closed file with all that it has on the disk. */
+/* Frees a removed file that is not open, deletes its copy, and lets the backend drop its contents. */
 static void removed_drop(struct host *host, struct node *node)
 {
 	const struct file_backend *files = host_files(host);
@@ -154,7 +155,8 @@ void removed_forget(struct host *host, uint64_t number, uint64_t lookups)
 		removed_drop(host, node);
 }
 
-/* A removal on this host follows a lookup, which is counted. A removal on another host does not. */
+/* A removed file is kept only if a lookup of it was counted. A removal on this host always follows such a lookup. A
+ * removal on another host does not, so the lookups are counted here in advance. */
 void removed_reload(struct host *host, bool known)
 {
 	struct node *node = node_find(host->engine, NODE_ROOTS);
@@ -162,7 +164,8 @@ void removed_reload(struct host *host, bool known)
 	while ((node = node_after(host->engine, node->number))) {
 		struct node *removed = removed_find(host, node->number);
 
-		if (removed && removed->opens == 0) /* the engine is older, or was restored */
+		/* The new engine still has this removed file, because its state is older or was restored. */
+		if (removed && removed->opens == 0)
 			removed_drop(host, removed);
 		if (known && !removed_find(host, node->number))
 			removed_note_lookup(host, node);
@@ -188,7 +191,8 @@ static int head_write(struct host *host, const struct node *node)
 	return copy_write(host, node, &head, HEAD, 0);
 }
 
-/* Copies the contents from a cluster's memory, or from a single host's disk. Returns false if that fails. */
+/* Writes a removed file's contents into its copy. They come from memory in a cluster, and from the disk on a single
+ * host. Returns false if that fails. */
 static bool copy_fill(struct host *host, const struct node *node)
 {
 	char data[16384];
@@ -335,7 +339,7 @@ static int removed_write(struct host *host, struct node *node, const struct prop
 	int err;
 
 	if (edit->data.len && request->resent && wire_order(request->unique) == node->kept.request)
-		return 0; /* the previous server did it */
+		return 0; /* the previous server has already done this write */
 	if (!removed_prepare(host, node))
 		return ESTALE;
 	removed_open(host, node);

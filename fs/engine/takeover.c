@@ -10,19 +10,21 @@
 #include "files.h"
 #include "fs/system/message.h"
 
-/* Until a log that could not be used is tried again: each try is told. */
+/* The pause before another attempt to use a log that could not be used. It is long because each attempt writes a
+ * message. */
 #define AGAIN_NS 10000000000ULL
 
-/* The state that is taken over while it is read. */
+/* The context and the counters for copying the state of `other` into `host`. */
 struct takeover_state {
 	struct host *host, *other;
-	uint64_t next_token; /* of ours before: lower ones may have been granted here */
+	uint64_t next_token; /* our next token at first; we may have granted any lower one */
 	uint64_t above;      /* a number above those of all files in both */
 	unsigned leases, freezes;
 	struct files_joined files;
 };
 
-/* Ends a lease whose name is held here by now: its log says so, and the operator is told. */
+/* Drops a lease of the other log because its name is already held here. Breaks the lease in that log, and tells the
+ * operator. */
 static void lease_lose(struct takeover_state *takeover, const struct record *lease)
 {
 	struct event event = {.kind = EVENT_BREAK,
@@ -43,10 +45,11 @@ static int part_take(void *context, const struct record *part)
 	struct record record = *part;
 	int err;
 
-	if (record.kind == PART_COOLDOWN || record.kind == PART_JOB) /* our own comes first */
+	/* If we have a conflicting cooldown or job record, ours stays, so only a lack of memory is an error. */
+	if (record.kind == PART_COOLDOWN || record.kind == PART_JOB)
 		return engine_replay(takeover->host->engine, part) == ERR_NO_MEMORY ? ERR_NO_MEMORY
 										    : OK;
-	if (record.kind >= RECORD_CREATE) /* see files_join() */
+	if (record.kind >= RECORD_CREATE) /* files_join() adds the files */
 		return OK;
 	if (record.kind == RECORD_ACQUIRE && record.token < takeover->next_token)
 		record.token = host_next_token(takeover->host);
@@ -58,7 +61,8 @@ static int part_take(void *context, const struct record *part)
 	return err == ERR_CORRUPT ? OK : err;
 }
 
-/* Reads the state of `other` as the next start would: from a checkpoint. OK, or an error of the engine. */
+/* Copies the state of `other` into our engine. It writes that state as a checkpoint and replays it, as a starting
+ * daemon would, and then adds the files. Returns OK or the engine's error. */
 static int state_take(struct takeover_state *takeover)
 {
 	const struct host *other = takeover->other;
@@ -101,8 +105,8 @@ static void promise_none(void *context, const struct effects *fx, uint64_t seq)
 	(void)seq;
 }
 
-/* Whether this mount wrote that log, before it went on in ours: then all that it says is known here, and what has ended
- * since must not come back. */
+/* Returns true if this mount itself wrote the log `other`, before it continued in `journal`. That log then has
+ * nothing new, and must not be merged, since locks that have ended in the meantime would come back. */
 static bool is_own(const struct journal *other, const struct journal *journal)
 {
 	const size_t len = strcspn(journal->mount, " ");
@@ -112,7 +116,8 @@ static bool is_own(const struct journal *other, const struct journal *journal)
 		strcspn(other->found.mount, " ") == len;
 }
 
-/* Whether processes of an earlier mount may work under locks in that log: only a start looks for them. */
+/* Returns true if the log of `other` has holds from this boot whose processes may still run. The daemon searches for
+ * such processes only when it starts, so it cannot switch to that log now. */
 static bool has_holders(const struct host *other, const struct journal *journal)
 {
 	return engine_recovering(other->engine) &&
@@ -139,7 +144,8 @@ static int state_join(struct host *host, struct host *other, uint64_t above)
 	host_start(other, NULL, -1);
 	if ((err = contents_raise(journal_directory(&other->journal), above)) != 0)
 		return err;
-	if (state_take(&takeover) != OK) /* what was taken by now is refused the next time */
+	/* If this fails halfway, the next attempt refuses the parts that were already copied. */
+	if (state_take(&takeover) != OK)
 		return ENOMEM;
 	host_flush(other);
 	message(LOG_WARNING,

@@ -1,4 +1,5 @@
-/* Takes the place of this folder in a daemon that is built without the cluster. Its two entry points refuse. */
+/* Replaces the rest of this folder in a daemon that is built without cluster support. Joining a cluster and the test
+ * run of a cluster host's upgrade both fail with a message. */
 #include <syslog.h>
 
 #include "fs/engine/backend.h"

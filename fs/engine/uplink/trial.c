@@ -19,23 +19,24 @@
 #include "trial_load.h"
 #include "uplink_open.h"
 
-/* The supervisor gives the whole trial TRY_S seconds. */
-#define LOAD_S 5    /* of TRY_S, for a cluster's state */
-#define CONNECT_S 6 /* of TRY_S, for a new connection; a dead name server costs 5 s */
+/* Time limits for the steps of the trial, in seconds. The supervisor gives the whole trial TRY_S seconds. */
+#define LOAD_S 5    /* for loading the cluster's state */
+#define CONNECT_S 6 /* for a new connection; a dead name server costs 5 s */
 #define GLANCE_S 2  /* in place of CONNECT_S, if a load follows */
-#define STATUS_S 2  /* of TRY_S, for the running server's status */
+#define STATUS_S 2  /* for reading the running server's status */
 
-/* The lease of --grace 5m. It lasts as long as a loading server keeps a session. */
+/* The TTL of the lease of guard --grace 5m. Such a lease lasts as long as a loading server can keep its session, so
+ * it needs no trial load. */
 #define LONG_TTL_MS 375000
 
-/* Up to this session_ttl, a session may have less than CONNECT_S left. */
+/* With a session_ttl up to this value, the session may expire in less than CONNECT_S seconds. */
 #define SHORT_TTL_MS 10000
 
 /* What the status of the running server says. */
 struct running_status {
 	/* The shortest TTL among the leases of this host's guard --grace; TIME_NONE if it has none, or 0 if no locks are listed. */
 	uint64_t grace_ms;
-	bool uses_etcd; /* a member has a leader, and no error */
+	bool uses_etcd; /* an etcd member has a leader, and reports no error */
 	bool serves;    /* the host's commits succeed */
 };
 
@@ -53,7 +54,8 @@ static bool rules_known(const struct uplink_trial *trial)
 	return false;
 }
 
-/* Reads the status object by object. The objects of holders and of members contain no nested object. */
+/* Reads the running server's status.json. Instead of parsing the JSON, it splits the text at each '{' and searches
+ * the pieces. That works because the objects of holders and of etcd members contain no nested object. */
 static struct running_status running_read(const char *mountpoint)
 {
 	struct running_status status = {0};
@@ -94,8 +96,9 @@ static struct running_status running_ask(const char *mountpoint)
 								     : (struct running_status){0};
 }
 
-/* Returns false after a message unless the state loads well within this TTL. A third of it may have passed since the last
- * renewal, and guard may know an older deadline still. */
+/* Returns false after a message unless the cluster's state loads within a third of `ttl_ms`, and within LOAD_S. The
+ * margin is needed because a third of the TTL may have passed since the last renewal, and guard may know an even
+ * older deadline. */
 static bool load_fits(const struct uplink_trial *trial, uint64_t ttl_ms, const char *otherwise)
 {
 	const uint64_t ms = MIN(ttl_ms / 3, LOAD_S * 1000);
@@ -107,8 +110,9 @@ static bool load_fits(const struct uplink_trial *trial, uint64_t ttl_ms, const c
 	return false;
 }
 
-/* Returns false after a message if only the running server's old connections work. A timeout counts only if `urgent` is true.
- * An outage that also hits the running server is no reason to refuse, even if it has only just begun. */
+/* Tries a new connection to etcd. Returns false after a message if that fails while the running server's connections
+ * still work. A timeout counts as a failure only if `urgent` is true. An outage that also hits the running server is
+ * no reason to refuse the upgrade, even if it has only just begun. */
 static bool connection_works(const struct uplink_trial *trial, unsigned seconds, bool urgent)
 {
 	int dir = open(trial->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -133,8 +137,9 @@ static bool connection_works(const struct uplink_trial *trial, unsigned seconds,
 	return false;
 }
 
-/* Returns false after a message if a lock may end while the new server connects and loads. That server renews no lease. A host that
- * can neither list its locks nor keep its session has nothing to lose, and an upgrade may be what revives it. */
+/* Returns false after a message if this host could lose a lock while the new server connects and loads the state,
+ * since that server renews no lease meanwhile. A host that can neither list its locks nor keep its session passes:
+ * it has nothing to lose, and an upgrade may revive it. */
 static bool locks_survive(const struct uplink_trial *trial)
 {
 	const struct carry_head *head = carry_head_map(trial->carry);
@@ -143,7 +148,7 @@ static bool locks_survive(const struct uplink_trial *trial)
 	const bool has_holds =
 		head && head->membership.deadline_ns && carry_has_locks(trial->carry, head);
 	uint64_t ttl_ms = trial->options->ttl_ms;
-	const char *risk = NULL; /* of a slow load */
+	const char *risk = NULL; /* what a slow load would cause; NULL if it is harmless */
 
 	if (has_holds && !cluster_outlasts_load(&head->membership)) {
 		risk = "this host would lose its locks under the rules of 0.1.0; upgrade when it holds no lock";
@@ -161,8 +166,8 @@ static bool locks_survive(const struct uplink_trial *trial)
 	return !risk || load_fits(trial, ttl_ms, risk);
 }
 
-/* Hangs while the disk of a state directory takes no writes, so that the trial is late. The next server would hang in its start,
- * and lose the session that the running one keeps. */
+/* Touches and syncs the state directory. If its disk is stalled, this hangs and the trial times out, as intended:
+ * the next server would hang at startup, and lose the session that the running server keeps alive. */
 static void disk_await(const char *state)
 {
 	int dir = open(state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);

@@ -20,7 +20,8 @@ struct connect_trial {
 	char *why;
 };
 
-/* The value of the key "id" begins with the cluster's id. */
+/* Returns true if a reply comes from this host's etcd and names this host's cluster. The reply has the value of the
+ * key "id", which begins with the cluster's id. An id that is not known is not compared. */
 static bool shows_own_cluster(const struct etcd_reply *reply, const struct member *own)
 {
 	char id[17];
@@ -31,7 +32,8 @@ static bool shows_own_cluster(const struct etcd_reply *reply, const struct membe
 		(!own->etcd || !reply->etcd_id || reply->etcd_id == own->etcd);
 }
 
-/* Keeps the first definite error, which says more than a member that is down. */
+/* Updates the trial's result from one etcd member's reply. A success always wins. Otherwise the first definite error
+ * is kept, since it explains more than the report that a member is down. */
 static void connect_reply_take(void *context, const struct etcd_reply *reply)
 {
 	struct connect_trial *trial = context;
@@ -66,7 +68,8 @@ enum connect_result trial_connect(const struct uplink_options *options, const st
 		return CONNECT_FAILS;
 	snprintf(key, sizeof(key), "lokt/%s/id", options->cluster);
 	snprintf(why, CLIENT_WHY, "etcd does not answer in time; check DNS and etcd's load");
-	client_recall(client, 0); /* with the known id, another etcd would look like an outage */
+	/* Pass 0 instead of etcd's known id. With that id, a reply from another etcd would look like an outage. */
+	client_recall(client, 0);
 	while (trial.result != CONNECT_WORKS && clock_mono() < until_ns) {
 		if (clock_mono() >= retry_ns) {
 			for (call.member = 0; call.member < options->client.members; call.member++)

@@ -38,7 +38,7 @@ static void ignore(void *trial)
 	(void)trial;
 }
 
-/* A trial sends no batch, so it needs no random bits. */
+/* Returns 0 in place of random bits, which only a host that commits needs. */
 static uint64_t draw_nothing(void *trial)
 {
 	(void)trial;
@@ -56,7 +56,7 @@ bool trial_load(const struct uplink_options *options, const struct settings *set
 	struct trial trial = {0};
 	const struct cluster_ops ops = {now_read, call_send, .reloaded = ignore, .remember = ignore,
 		.say = say_ignore, .context = &trial, .draw = draw_nothing};
-	/* With this audit log the host lacks no line, like the running server. */
+	/* The highest logged.seq says that this host's audit log lacks no line, as for the running server. */
 	struct cluster_config config = {.card.ttl_ms = (uint32_t)options->ttl_ms,
 		.members = options->client.members,
 		.settings = *settings,

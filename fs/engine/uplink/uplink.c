@@ -16,7 +16,8 @@
 
 #define LEAVE_MS 1500 /* how long to wait for the last commits */
 
-/* Proposes an event of the request in hand, see host::call. The answer never comes before this returns. */
+/* Proposes an event to the cluster. If the event has a request, host::call must describe that request. The answer
+ * never comes before this function returns. */
 static void uplink_propose(struct host *host, struct proposal *proposal)
 {
 	const struct event *event = &proposal->event;
@@ -52,7 +53,8 @@ static void uplink_receive(struct host *host)
 	client_run(host->uplink->client);
 }
 
-/* Does what is due and sends the next batch. */
+/* Runs the cluster's due work, which sends the next batch, and continues copying the log to the disk. Notes when the
+ * next run is due. */
 static void uplink_run(struct host *host)
 {
 	const uint64_t wake_ns = cluster_run(host->uplink->cluster);
@@ -64,7 +66,8 @@ static void uplink_run(struct host *host)
 		: now.mono_ns + (wake_ns > now.boot_ns ? wake_ns - now.boot_ns : 0);
 }
 
-/* Steps the engine that a host of a cluster keeps for its own limits. Its lines belong in no log. */
+/* Passes an event to the host's private engine, which only enforces this host's own limits. Discards the resulting
+ * log lines. */
 static void own_step(struct host *host, struct event *event)
 {
 	event->now = clock_now();
@@ -223,7 +226,8 @@ static void shared_edit(struct host *host, struct proposal *proposal, struct fil
 	uplink_propose(host, proposal);
 }
 
-/* The contents come through the log and lie in memory. etcd syncs each change, and delete_pending_sweep() ends files. */
+/* The file operations of a cluster. The contents come through the log and are kept in memory. No `sync` or `drop` is
+ * needed, since etcd syncs each change and delete_pending_sweep() deletes files. */
 static const struct file_backend files_shared = {
 	.waits = true, .lags = true, .read = shared_read, .edit = shared_edit};
 

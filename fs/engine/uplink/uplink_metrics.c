@@ -7,10 +7,10 @@
 
 struct page {
 	struct text *text;
-	const char *cluster; /* its name, which needs no escapes */
+	const char *cluster; /* the cluster's name, which needs no escapes */
 };
 
-/* Writes one series. `state` is a further label, or NULL. */
+/* Writes one sample of a metric. `state` is the value of an additional label "state", or NULL. */
 static void sample(const struct page *page, const char *name, const char *state, uint64_t value)
 {
 	char labels[CLUSTER_NAME_MAX + 64];

@@ -18,20 +18,22 @@
 #include "fs/engine/removed.h"
 
 #define CHECKPOINT_WORK (4 << 20)
-#define QUOTA_WORKS 32 /* of those must fit into etcd's quota */
+#define QUOTA_WORKS 32 /* etcd's quota must hold checkpoint_work this many times */
 #define PART_SIZE (512 << 10)
-#define TELL_MS 60000 /* between two messages that etcd has refused a call */
+#define TELL_MS 60000 /* the least time between two warnings that etcd has refused a call */
 
-/* How long to wait without serving, in milliseconds. Replies with a part of the state extend all but the last. */
+/* How long the server waits for etcd before it handles requests, in milliseconds. The first three waits start over
+ * whenever another part of the state arrives. */
 #define JOIN_MS 8000      /* for the session of a new mount */
 #define BG_MS 1000        /* the same with the option bg, which must not hold up a boot */
 #define RELOAD_MS 4000    /* for the state after a restart; then see serve/loading.h */
 #define JOIN_SYNC_MS 1000 /* for the other hosts to answer */
 
-/* A new server is silent for at most this part of the session's TTL, since guard has to read the deadline. */
+/* A restarted server waits for the state for at most 1/RELOAD_SHARE of the session's TTL, since guard cannot read
+ * the session's deadline meanwhile. */
 #define RELOAD_SHARE 20
 
-/* The longest wait for the local disk is this part of the session's TTL, and at most so many milliseconds. */
+/* A wait for the local disk lasts at most 1/DISK_SHARE of the session's TTL, and at most DISK_MS milliseconds. */
 #define DISK_SHARE 20
 #define DISK_MS 500
 
@@ -41,7 +43,8 @@ static struct now now_read(void *host)
 	return clock_now();
 }
 
-/* Without the kernel's bytes, the clocks alone still tell two copies apart. */
+/* Returns random bits from the kernel, mixed with the clock. If getentropy() fails, the clock alone still tells two
+ * copies of a machine apart. */
 static uint64_t bits_draw(void *host)
 {
 	uint64_t bits;
@@ -55,8 +58,10 @@ static void call_send(void *context, const struct etcd_call *call)
 	client_call(((struct host *)context)->uplink->client, call);
 }
 
-/* Rules "cluster-id" and "twins" need the cluster's id and struct last_join on the disk before the join. No session exists then,
- * so the server may wait. The carry or etcd has all later changes too, until a stalled disk has taken them. */
+/* Saves the ids of this host, its cluster and etcd in the state file "cluster". The cluster's id and struct
+ * last_join must be on the disk before a join (rules "cluster-id" and "twins" in ../../cluster/README.md), so this
+ * waits for the disk then, when no session is at risk. Later changes need no wait, since the carry or etcd has them
+ * too. */
 static void member_save(void *context)
 {
 	struct host *host = context;
@@ -140,7 +145,8 @@ static void operator_tell(void *host, int priority, const char *text)
 	message(priority, "%s", text);
 }
 
-/* Reads what the state directory belongs to. Returns false after a message if that is not this cluster. */
+/* Reads the state file "cluster", which says which cluster the state directory belongs to. Returns false after a
+ * message if that is not the cluster `name`, or if a new mount finds the file unreadable. */
 static bool member_load(struct host *host, const char *name, bool again)
 {
 	struct member *member = &host->uplink->member;
@@ -166,7 +172,8 @@ static bool member_load(struct host *host, const char *name, bool again)
 	return false;
 }
 
-/* Returns false with errno set. */
+/* Fills in `config` from the mount options, the state file "cluster" and this machine's identity. Returns false with
+ * errno set if random bytes or the boot id cannot be read. */
 static bool config_fill(
 	struct host *host, const struct uplink_options *options, struct cluster_config *config)
 {
@@ -227,7 +234,8 @@ void uplink_await(struct host *host, enum cluster_state state, uint64_t ms, uint
 	}
 }
 
-/* Reports that a new mount has no session. Returns true if it mounts anyway. A refusal by etcd does not pass by waiting. */
+/* Reports that a new mount has no session. Returns true if it may mount anyway and join in the background. It may
+ * not if etcd keeps refusing this host, since waiting does not fix that. */
 static bool join_defer(const struct uplink *uplink, bool background)
 {
 	const char *trouble = cluster_trouble(uplink->cluster);
@@ -242,7 +250,8 @@ static bool join_defer(const struct uplink *uplink, bool background)
 	return true;
 }
 
-/* Returns false after a message. */
+/* Waits for a new mount to get its session, and then briefly for the other hosts. Returns false after a message if
+ * the mount must fail. */
 static bool join_await(struct host *host, bool background)
 {
 	const uint64_t ms = background ? BG_MS : JOIN_MS;
@@ -262,7 +271,8 @@ static bool join_await(struct host *host, bool background)
 	return true;
 }
 
-/* Has the cluster's tokens continue above those of the single host that this was. Returns false after a message. */
+/* Raises the cluster's next token to at least `floor`, which is above every token that this host granted as a single
+ * host. Returns false after a message if that fails. */
 static bool tokens_raise(struct host *host, uint64_t floor)
 {
 	char line[64];
@@ -286,7 +296,7 @@ static bool tokens_raise(struct host *host, uint64_t floor)
 	return false;
 }
 
-/* Returns NULL after a message. */
+/* Creates the etcd client. Returns NULL after a message if that fails. */
 static struct client *client_open(const struct uplink_options *options, struct host *host)
 {
 	char why[CLIENT_WHY];
@@ -332,7 +342,8 @@ static bool uplink_join(struct host *host, const struct host_setup *setup, uint6
 		message(LOG_ERR, "cannot join %s: %s", options->cluster, strerror(errno));
 		return false;
 	}
-	if (uplink->membership->persisted.cluster) /* the disk may lack the last change */
+	/* Save the file "cluster" again, since the previous server's last change may not have reached the disk. */
+	if (uplink->membership->persisted.cluster)
 		member_save(host);
 	host->engine = cluster_engine(host->uplink->cluster);
 	if (again)
