@@ -11,8 +11,8 @@
 #include "fs/system/fuse/fuse.h"
 
 #define NOTIFY_PRUNE 9 /* FUSE_NOTIFY_PRUNE of Linux 6.18 */
-#define VISITS 64      /* for one call, and so many more for each request: */
-#define VISITS_EACH 4
+#define VISITS 64      /* inodes that each call of idle_names_free() checks */
+#define VISITS_EACH 4  /* and how many more it checks for each request */
 
 /* Marks the inodes of open files, of unanswered requests and of interrupted waiters as used. */
 static void users_mark(const struct daemon *daemon)
@@ -34,7 +34,8 @@ static void users_mark(const struct daemon *daemon)
 			inode_find(&daemon->inodes, carry->pauses[i].inode);
 }
 
-/* Asks the kernel to drop the name of an inode unless something refers to it. Returns false if it knows no such message. */
+/* Asks the kernel to drop the name of an inode unless something refers to it. Returns false if the kernel does not
+ * support FUSE_NOTIFY_PRUNE. */
 static bool kernel_prune(const struct daemon *daemon, uint64_t number)
 {
 	struct {
@@ -49,19 +50,23 @@ static bool kernel_prune(const struct daemon *daemon, uint64_t number)
 	return writev(fuse_session_fd(daemon->session), &part, 1) >= 0 || errno != EINVAL;
 }
 
-/* Returns true if an unused inode can be freed. A negative offset invalidates only attributes, which waits for no page. */
+/* Returns true if an unused inode can be freed. A new kernel is asked to drop it, and an invalidation that fails
+ * with ENOENT confirms that it has. The negative offset invalidates only attributes, so the call waits for no page. */
 static bool is_idle(struct daemon *daemon, uint64_t number)
 {
 	struct idle_names *idle = &daemon->idle;
 
 	idle->old_kernel = idle->old_kernel || !kernel_prune(daemon, number);
-	if (idle->old_kernel) /* a waiter that the spool lacks is not marked */
+	/* An old kernel cannot confirm it, so rely on users_mark(). That misses waiters once the spool has
+	 * overflowed. */
+	if (idle->old_kernel)
 		return !daemon->carry.spool.overflowed;
 	return fuse_lowlevel_notify_inval_inode(daemon->session, number, -1, 0) == -ENOENT;
 }
 
-/* Returns memory to the system if the table was much larger than rounds keep it. That visits all its places, so it waits
- * for a number of freed inodes in proportion to theirs. */
+/* Ends a scan, and returns memory to the system if the carry's tables of names are much larger than needed.
+ * Shrinking visits every entry, so it is done only once the inodes freed since last time amount to a quarter of the
+ * entries. */
 static void round_end(struct daemon *daemon)
 {
 	struct idle_names *idle = &daemon->idle;

@@ -17,7 +17,7 @@
 
 #define REFUSALS 256
 #define KEEP_NS 600000000000 /* ten minutes */
-#define FAMILY_MAX 64        /* generations that a reader is asked about */
+#define FAMILY_MAX 64        /* the most ancestors of a reader of "why" that are compared */
 
 struct refusals {
 	struct refusal last[REFUSALS];
@@ -25,7 +25,8 @@ struct refusals {
 	uint64_t until_ns;            /* when the last refusal is forgotten */
 };
 
-/* The entry of this thread; NULL if it cannot be seen or there is no memory. */
+/* Returns the table entry for the refusals of thread `tid`. Returns NULL if the thread's id is not known or there is
+ * no memory. */
 static struct refusal *refusal_of(struct daemon *daemon, int32_t tid)
 {
 	if (tid > 0 && !daemon->refusals)
@@ -33,7 +34,8 @@ static struct refusal *refusal_of(struct daemon *daemon, int32_t tid)
 	return tid > 0 && daemon->refusals ? &daemon->refusals->last[tid % REFUSALS] : NULL;
 }
 
-/* Looks up the ancestors only if the entry had another process. */
+/* Records the sender of a request in `asker`. Looks up the sender's ancestors only if `asker` described another
+ * process before. */
 static void asker_note(struct asker *asker, const struct fuse_ctx *ctx, uint64_t now_ns)
 {
 	struct process *process = process_get(ctx->pid);
@@ -49,7 +51,7 @@ static void asker_note(struct asker *asker, const struct fuse_ctx *ctx, uint64_t
 	process_family(ctx->pid, asker->kin, KIN);
 }
 
-/* Copies as much as there is room for, and a NUL. */
+/* Copies `text` into `to`, truncated to fit into `room` bytes with a terminating NUL. */
 static void text_keep(char *to, size_t room, const char *text, size_t len)
 {
 	if (len >= room)
@@ -76,7 +78,9 @@ static void limit_note(const struct engine *engine, struct refusal *refusal, con
 	const enum limit *limits = of_view;
 	uint32_t count = 1;
 
-	if (range_is_part(refusal->range)) /* a split can need room for two */
+	/* Splitting a byte range can need room for two holds, so check LIMIT_HOLDS last: it is reported if no limit
+	 * seems exceeded. */
+	if (range_is_part(refusal->range))
 		limits = of_part;
 	else if (refusal->dir == INODE_LOCKS || refusal->deed == DEED_LOCK)
 		limits = spec->every_ms ? of_every : of_lock;
@@ -104,7 +108,8 @@ static void user_note(const struct engine *engine, struct refusal *refusal, cons
 		obstacle_user(engine, names, found);
 }
 
-/* A request that was refused as frozen may have lacked the right to its `ignore`. */
+/* Finds the freeze that was in the way, and returns false if there is none. After EBUSY it also considers the
+ * freezes that the option `ignore` names, since the user may have lacked the right to ignore them. */
 static bool freeze_note(const struct engine *engine, struct refusal *refusal, const char *names,
 	const struct spec *spec)
 {
@@ -132,7 +137,8 @@ static void bar_note(
 		obstacle_declared(daemon->host.engine, name, found);
 }
 
-/* Finds what was in the way: it may be gone when somebody asks. */
+/* Finds what was in the way of a refused request, and stores it in `refusal`. This is done at once, because the
+ * obstacle may be gone when "why" is read. */
 static void obstacle_note(const struct daemon *daemon, fuse_req_t req, struct refusal *refusal)
 {
 	const struct engine *engine = daemon->host.engine;
@@ -146,7 +152,8 @@ static void obstacle_note(const struct daemon *daemon, fuse_req_t req, struct re
 	if (!valid)
 		spec = (struct spec){0};
 	found->kind = OBSTACLE_NONE;
-	strcpy(names, refusal->dir == INODE_ROOT ? refusal->said : refusal->name); /* "renew" */
+	/* For the file "renew" in the root, the lock's name is in the text that was written. */
+	strcpy(names, refusal->dir == INODE_ROOT ? refusal->said : refusal->name);
 	if (refusal->dir == INODE_ROOT || !name_is_path(names))
 		names[strcspn(names, "@ \n")] = '\0';
 	if (refusal->error == EPERM &&
@@ -178,7 +185,8 @@ static void obstacle_note(const struct daemon *daemon, fuse_req_t req, struct re
 	}
 }
 
-/* The first holder of a file may have other bytes than the request wants. */
+/* Replaces the holder in `found` with `hold`, the lock that really conflicts. obstacle_user() finds a file's first
+ * holder, which may have locked other bytes than the request wants. */
 static void blocker_note(const struct record *hold, struct obstacle *found)
 {
 	found->pid = hold->pid;
@@ -187,7 +195,7 @@ static void blocker_note(const struct record *hold, struct obstacle *found)
 	text_keep(found->owner, sizeof(found->owner), hold->owner, strlen(hold->owner));
 }
 
-/* Adds the name of its host to the owner of an obstacle. */
+/* Appends " on HOST" to the owner of an obstacle. */
 static void host_note(const struct daemon *daemon, struct obstacle *found)
 {
 	const size_t len = strlen(found->owner);
@@ -202,7 +210,7 @@ static void refusal_note(
 {
 	const struct fuse_ctx *ctx = fuse_req_ctx(req);
 	struct refusal *refusal = refusal_of(daemon, ctx->pid);
-	const uint64_t now_ns = clock_mono(); /* of two refusals, the later one counts */
+	const uint64_t now_ns = clock_mono(); /* refusal_find() prefers the later refusal */
 
 	if (!refusal)
 		return;
@@ -236,7 +244,8 @@ static void refusal_note(
 
 void refuse(fuse_req_t req, int error, const struct asked *asked)
 {
-	if (error) /* before the reply: the process may end with it */
+	/* Note the refusal before the reply, because the process may exit as soon as it has the reply. */
+	if (error)
 		refusal_note(fuse_req_userdata(req), req, error, asked);
 	fuse_reply_err(req, error);
 }
@@ -262,7 +271,7 @@ void refusal_forget(fuse_req_t req)
 		daemon->refusals->last[tid % REFUSALS].by.at_ns = 0;
 }
 
-/* Programs look at a name again after it was refused, so that does not count. */
+/* A look-up of the name that the thread was last refused is ignored, because programs often look at that name again. */
 void refusal_outdate(fuse_req_t req, const char *name)
 {
 	struct refusals *refusals = ((struct daemon *)fuse_req_userdata(req))->refusals;
@@ -279,7 +288,7 @@ void refusal_outdate(fuse_req_t req, const char *name)
 		asker_note(&refusals->asked[ctx->pid % REFUSALS], ctx, now_ns);
 }
 
-/* The asking process and its ancestors. The first `near` of them are in its session. */
+/* The process that reads "why", and its ancestors. The first `near` of them are in the reader's terminal session. */
 struct reader {
 	struct process_id family[FAMILY_MAX];
 	size_t count, near;
@@ -296,7 +305,8 @@ static void reader_init(struct reader *reader, int32_t tid)
 		reader->near++;
 }
 
-/* Returns how far the asker is from the reader, in generations; `count` if it does not concern it. */
+/* Returns the index in reader->family of the nearest process that sent the request, or reader->count if none did. A
+ * process in the reader's terminal session also matches if the sender is a close descendant of it. */
 static size_t asker_distance(const struct asker *asker, const struct reader *reader)
 {
 	for (size_t i = 0; i < reader->count; i++)
@@ -348,7 +358,7 @@ bool refusal_find_own(fuse_req_t req, const struct refusal *refusal, char *name)
 		refusal->find_own(daemon, reader, refusal->by.kin[0], &spec, name);
 }
 
-/* Other threads of the reader have requests of their own. */
+/* Requests by other threads of the reading process are ignored, since they are unrelated to this thread's refusal. */
 bool refusal_is_outdated(fuse_req_t req, const struct refusal *refusal)
 {
 	const struct refusals *refusals = ((struct daemon *)fuse_req_userdata(req))->refusals;

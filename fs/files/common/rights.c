@@ -8,7 +8,8 @@
 #include "fs/files/common/handle.h"
 #include "fs/files/common/request.h"
 
-/* It takes system calls to read the groups, so this is done only where the mode makes them matter. */
+/* Looks up whether the sender of `req` is in the Unix group of a declaration. That takes system calls, so call it
+ * only if the declaration's mode makes the group matter. */
 static struct group_note group_look_up(fuse_req_t req, const struct declaration *declaration)
 {
 	const uint32_t gid = declaration->entry->node->gid;
@@ -51,7 +52,8 @@ struct group_note rights_to_freeze(const struct daemon *daemon, fuse_req_t req, 
 	return group_look_up(req, &found);
 }
 
-/* A pass has room for one group. It takes the first that the caller is in: that of a freeze with its label, or of a name. */
+/* who->group has room for only one Unix group, so this picks the first that the sender is in. It tries the groups
+ * that govern the freezes with the label in `ignore`, and then those that govern the requested names. */
 void rights_ask(
 	const struct daemon *daemon, fuse_req_t req, const struct spec *spec, struct actor *who)
 {
@@ -83,8 +85,9 @@ static void return_release(struct daemon *daemon, struct handle *handle)
 	free(handle);
 }
 
-/* The refusal is sent before the end of the grant is logged. Until then an entry among the open files names the grant for the
- * next server. It counts as undelivered, so it is removed after the next append. */
+/* Leaves a marker with the token of a withdrawn grant in the carry's table of open files. The refusal is sent before
+ * the withdrawal is logged, so after a crash in between the next server must end the grant. The marker counts as an
+ * undelivered file, so it is removed after the next append to the log. */
 static void return_note(struct daemon *daemon, uint64_t token)
 {
 	static const struct handle_type type = {.release = return_release};

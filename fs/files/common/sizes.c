@@ -5,8 +5,8 @@
 #include "fs/system/fuse/wire.h"
 #include "handle.h"
 
-/* The inode of a text that is open, or NULL: status.json and metrics have none when the kernel still knows them from
- * an earlier version of the server. */
+/* Returns the inode of an open generated file, or NULL. status.json and metrics have no such inode if the kernel
+ * still knows them from an earlier version of the server. */
 static struct inode *inode_opened(const struct daemon *daemon, const struct handle *handle)
 {
 	return handle->file ? inode_find(&daemon->inodes, handle->file->inode) : NULL;
@@ -44,7 +44,8 @@ void size_closed(struct daemon *daemon, const struct handle *handle)
 		inode->sized = NULL;
 }
 
-/* Only read(2) says whose files the reader uses (FUSE_READ_LOCKOWNER). */
+/* The kernel sends a lock owner (FUSE_READ_LOCKOWNER) only for read(2), and not for a read that fills the page
+ * cache. */
 bool size_allows(
 	const struct daemon *daemon, const struct handle *handle, const struct fuse_file_info *fi)
 {

@@ -14,7 +14,9 @@ uint32_t wait_enter(struct daemon *daemon)
 				     : carry_wait_add(&daemon->carry, daemon->call.unique);
 }
 
-/* Returns carry_wait::since_ns for a request that waits since `queued_ns`, and that came at `came_ns`. */
+/* Returns carry_wait::since_ns for a queued request: the time `queued_ns`, with flags in its lowest bits. `came_ns`
+ * is when the request arrived. If `queued_ns` is earlier, the request has got an old place back, and CARRY_CAME_BACK
+ * is set. */
 static uint64_t wait_since(uint64_t queued_ns, uint64_t came_ns)
 {
 	const bool back = (queued_ns & ~CARRY_MARKS) < (came_ns & ~CARRY_MARKS);
@@ -23,27 +25,29 @@ static uint64_t wait_since(uint64_t queued_ns, uint64_t came_ns)
 		(back ? CARRY_CAME_BACK : 0);
 }
 
-/* Returns the time at which a request comes. No two get the same, even from a clock that moves in ticks, since the next server
- * orders the queues by it. */
+/* Returns the time stamp for a request that arrives now. Each stamp is higher than the last, even with a coarse
+ * clock, since the next server orders the queues by these stamps. */
 static uint64_t wait_stamp(struct daemon *daemon, uint64_t now_ns)
 {
 	daemon->came_ns = MAX(now_ns & ~CARRY_MARKS, daemon->came_ns + CARRY_MARKS + 1);
 	return daemon->came_ns;
 }
 
-/* Returns the pause of a thread that has come back for this file, or NULL. */
+/* Returns the record that wait_pause() made when thread `tid` was interrupted in a wait for `inode`, or NULL if
+ * there is none. */
 static struct carry_pause *wait_pause_of(struct daemon *daemon, int32_t tid, uint64_t inode)
 {
 	struct carry_pause *pause;
 	const uint64_t until_ns = daemon->carry.head->paused_until_ns;
 
-	if (until_ns == 0 || until_ns < clock_mono_coarse()) /* nobody is awaited */
+	if (until_ns == 0 || until_ns < clock_mono_coarse()) /* all pauses have expired */
 		return NULL;
 	pause = carry_pause_of(&daemon->carry, tid);
 	return pause->until_ns && pause->tid == tid && pause->inode == inode ? pause : NULL;
 }
 
-/* Returns the stamp of the place that the engine has given to a request. The engine knows only the clock's time, `queued_ns`. */
+/* Returns the time stamp (see wait_stamp()) that matches a request's place in its queue. The engine knows only the
+ * plain clock time, `queued_ns`. A thread that got its place back after an interrupt keeps its old stamp. */
 static uint64_t wait_place(const struct carry_wait *entry, const struct carry_pause *pause,
 	uint64_t queued_ns, uint64_t now_ns)
 {
@@ -73,7 +77,7 @@ bool wait_ask(struct daemon *daemon, uint32_t wait, uint64_t inode, struct event
 	if (queued_ns)
 		entry->since_ns = wait_since(
 			wait_place(entry, pause, queued_ns, now.mono_ns), entry->since_ns);
-	if (pause) /* its place is its own again */
+	if (pause) /* the thread is back, so its pause is over */
 		pause->until_ns = 0;
 	return queued_ns != 0;
 }
@@ -88,7 +92,7 @@ const struct carry_pause *wait_pause(
 	if (!process)
 		return NULL;
 	daemon->carry.head->paused[(pause - daemon->carry.pauses) / CARRY_PAUSES_NEAR] = true;
-	pause->until_ns = 0; /* whoever had this place has it no more */
+	pause->until_ns = 0; /* invalidate the entry, which another thread may have used */
 	in_this_order();
 	*pause = (struct carry_pause){.inode = inode,
 		.since_ns = daemon->carry.waits[wait].since_ns,
@@ -97,7 +101,7 @@ const struct carry_pause *wait_pause(
 		.tid = ctx->pid,
 		.uid = ctx->uid,
 		.shared = mode == MODE_SHARED};
-	in_this_order(); /* complete before it counts */
+	in_this_order(); /* the entry must be complete before until_ns makes it valid */
 	pause->until_ns = clock_mono() + GRACE_MS * 1000000ULL;
 	daemon->carry.head->paused_until_ns = pause->until_ns;
 	process_put(process);
