@@ -40,7 +40,9 @@ static void own_lease_show(const struct daemon *daemon, fuse_req_t req, const st
 	text_finish(&line);
 }
 
-/* A loading server knows no claims yet. It gets here only with a request of the previous server, and renews that by label. */
+/* Renews, confirms or releases the caller's lease, as call->verb says. A server that is still loading the cluster's
+ * state knows no claims, so it handles LEASE_RENEW_KNOWN as a renewal by owner label. That happens only with a
+ * request left by the previous server. */
 static void own_lease_change(struct daemon *daemon, fuse_req_t req, const struct lease_ioctl *call,
 	const struct spec *spec)
 {
