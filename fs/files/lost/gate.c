@@ -8,21 +8,22 @@
 #include "lost_hold.h"
 #include "parking.h"
 
-/* How long a request with `latest` waits until its host can commit. The cluster fails it if a rival has come meanwhile. */
+/* How long a request with `latest` may wait for its host to be able to commit. The cluster fails the request if a
+ * competing one has come meanwhile (rule "latest" in ../../cluster/README.md). */
 #define DELAY_MS 5000
 
-/* A parked request. */
+/* An open or a lease request that is parked: it waits on this host, outside the engine's queues. */
 struct gate {
 	struct parked parked;
 	struct tree_node by_request;
 	struct entrant entrant;
 	struct rival rival;
-	uint64_t returned; /* the claim of a grant that it gave back; else 0 */
+	uint64_t returned; /* the claim of the grant that the request had to give back, or 0 */
 	struct spec spec;
-	bool delayed;        /* it has `latest`, and its host cannot commit yet */
-	bool watches;        /* it has `latest`, and `older` was current when it was noted */
-	bool superseded;     /* by a request that the engine has got since */
-	struct newest older; /* the claims that came before it */
+	bool delayed;        /* the request has `latest`, and its host cannot commit yet */
+	bool watches;        /* the request has `latest`, and `older` is reliable */
+	bool superseded;     /* a newer request with `latest` has reached the engine */
+	struct newest older; /* the newest claims with `latest` before this request */
 };
 
 static const struct parked_type gate_type;
@@ -80,7 +81,8 @@ static uint64_t since_of(const struct daemon *daemon, const struct entrant *entr
 	return entrant->wait ? daemon->carry.waits[entrant->wait].since_ns & ~CARRY_MARKS : 0;
 }
 
-/* Sends a request to the engine. A waiter relies on `session`, so the host gets it back when that session ends. */
+/* Sends a request to the engine, with what is left of its timeout. A waiter is tied to `session`: if that session
+ * ends, the waiter gets an error, which gate_retake() can intercept to park it. */
 static void entrant_ask(struct daemon *daemon, const struct entrant *entrant, uint32_t session)
 {
 	struct request *request = entrant->request;
@@ -101,7 +103,7 @@ static void entrant_ask(struct daemon *daemon, const struct entrant *entrant, ui
 	daemon->host.call.waited_ns = waited_ns;
 	entrant->ask(daemon, request, &spec);
 	daemon->host.call.waited_ns = 0;
-	if (since_ns && entry->unique == unique) /* it is not answered yet */
+	if (since_ns && entry->unique == unique) /* the request is not answered yet */
 		entry->since_ns = since_ns;
 }
 
@@ -120,13 +122,14 @@ static void latest_replace(struct daemon *daemon, const struct entrant *entrant)
 	}
 }
 
-/* Returns true if a request has `latest`, and its host would commit it late. */
+/* Returns true if a request has `latest` and must be held back, because its host cannot commit at the moment. */
 static bool is_delayed(const struct spec *spec, const struct standing *standing)
 {
 	return spec->latest && (standing->joining || standing->stalled || standing->loading);
 }
 
-/* Sets the deadline of a parked request, and notes the claims that came before one with `latest`. */
+/* Sets the timeout of a parked request. For a request with `latest`, also notes the newest earlier claims, so that
+ * is_superseded() can recognize a later one. */
 static void gate_arm(struct daemon *daemon, struct gate *gate)
 {
 	const struct standing standing = host_standing(&daemon->host);
@@ -145,7 +148,8 @@ static void gate_arm(struct daemon *daemon, struct gate *gate)
 			daemon->host.engine, gate->spec.names, uid_of(&gate->entrant));
 }
 
-/* Keeps a request out of the engine. It fails if it must not wait. */
+/* Parks a request, or fails it if it may not wait or was interrupted. `returned` is the claim of a grant that the
+ * request has given back, or 0. */
 static void entrant_park(struct daemon *daemon, const struct entrant *entrant, uint64_t returned)
 {
 	struct request *request = entrant->request;
@@ -185,7 +189,8 @@ void gate_enter(struct daemon *daemon, const struct entrant *entrant)
 	const struct standing standing = host_standing(&daemon->host);
 	struct rival rival = rival_of(entrant);
 
-	/* The previous server may have queued it, or got its slot. */
+	/* A request that is left from the previous server may already be queued, or have been granted a slot. Its
+	 * slot numbers are therefore treated as unknown. */
 	const bool inherited = daemon->revival && !since_of(daemon, entrant);
 
 	if (inherited)
@@ -214,7 +219,8 @@ bool gate_may_retake(const struct daemon *daemon, const struct request *request,
 		host_standing(&daemon->host).joining;
 }
 
-/* Ends the grant that is being answered if a lost hold keeps it out. A request that has renewed a lease has no claim. */
+/* Withdraws the grant `claim` and returns true if it conflicts with a lost hold. A request that has only renewed a
+ * lease has no claim, so it is left alone. */
 static bool grant_return(struct daemon *daemon, const struct entrant *entrant, uint64_t claim)
 {
 	struct rival rival = rival_of(entrant);
@@ -226,7 +232,7 @@ static bool grant_return(struct daemon *daemon, const struct entrant *entrant, u
 	rival.granted = &hold.slot;
 	if (!lost_hold_find(daemon, &rival, &lost))
 		return false;
-	/* A withdrawal also ends its cooldown, and counts as no run. */
+	/* Withdraw before the close, so that the grant leaves no cooldown and is not recorded as a run of the job. */
 	host_step(&daemon->host, &(struct event){.kind = EVENT_WITHDRAW, .id = claim});
 	host_step(&daemon->host, &(struct event){.kind = EVENT_CLOSE, .id = claim});
 	return true;
@@ -236,7 +242,8 @@ bool gate_retake(struct daemon *daemon, const struct entrant *entrant, enum err 
 {
 	const uint64_t returned = err == OK ? daemon->call.claim : 0;
 
-	/* In the next session a waiter with `latest` would replace a newer request. */
+	/* A waiter with `latest` is not parked when its session ends, since in the next session it could replace a
+	 * newer request. */
 	if (err == OK ? !grant_return(daemon, entrant, returned) : entrant->spec->latest)
 		return false;
 	entrant_park(daemon, entrant, returned);
@@ -270,8 +277,9 @@ void gate_refuse(struct daemon *daemon, fuse_req_t req, int error, struct asked 
 	refuse(req, error, &asked);
 }
 
-/* Returns true if a later request with `latest` has reached the engine, which could not replace a waiter that it does not know.
- * Processes are compared, since a waiter that is interrupted comes back with another claim. */
+/* Returns true if a newer request with `latest` has reached the engine while this one was parked. The engine does
+ * not know parked waiters, so it cannot replace them itself. This compares processes, since an interrupted waiter
+ * comes back with another claim. */
 static bool is_superseded(const struct daemon *daemon, const struct gate *gate)
 {
 	const struct newest now =
@@ -281,7 +289,8 @@ static bool is_superseded(const struct daemon *daemon, const struct gate *gate)
 		(now.token > gate->older.token && !process_same(now.holder, gate->older.waiter));
 }
 
-/* Until a returned grant has ended, the engine shows its slot as taken. */
+/* Returns true if a parked request must stay parked. A request that has given back a grant also stays until that
+ * grant has ended, since the engine shows its slot as taken until then. */
 static bool gate_is_blocked(struct daemon *daemon, struct parked *parked)
 {
 	struct gate *gate = container_of(parked, struct gate, parked);

@@ -6,15 +6,16 @@
 #include "fs/system/proc/process.h"
 #include "note_index.h"
 
-#define FILES_MAX 64  /* descriptors on the mount that a rival is searched for */
-#define FAMILY_MAX 64 /* generations that are searched for an opener */
+#define FILES_MAX 64  /* the most descriptors on the mount that are read per process */
+#define FAMILY_MAX 64 /* the most ancestors that are searched for a hold's opener */
 
-/* What /proc shows of a rival. It is read at the first conflict. */
+/* The ancestors and open files of the process that asks for a lock. They are read from /proc only once a lost hold
+ * conflicts. */
 struct rival_info {
 	struct process_id family[FAMILY_MAX];
 	uint64_t inodes[FILES_MAX];
 	size_t relatives;
-	int files; /* -1: they cannot be seen */
+	int files; /* the number of `inodes`, or -1 if the descriptors cannot be seen */
 	bool known;
 };
 
@@ -27,7 +28,7 @@ uint64_t name_key(const char *name)
 	return hash | NOTE_NAMED;
 }
 
-/* Returns the file that a hold was opened by, or NULL. */
+/* Returns the inode in locks/ that the hold with the file handle `fh` has opened, or NULL. */
 static const struct inode *inode_of(const struct daemon *daemon, uint64_t fh)
 {
 	const struct carry_file *file = carry_file_find(&daemon->carry, fh);
@@ -122,8 +123,9 @@ bool note_name(
 	return false;
 }
 
-/* Returns true if a rival has the descriptor of a lost hold. /proc shows only its file, which other holds may share. Then the
- * opener decides, unless the rival has as many descriptors as the file has holds. */
+/* Returns true if the requesting process has the descriptor of the lost hold `note`. /proc shows only a descriptor's
+ * file, which other holds may share. So the process must also be the hold's opener or descend from it, or have as
+ * many descriptors of that file as the file has holds. */
 static bool is_own(
 	const struct daemon *daemon, const struct rival_info *info, const struct lock_note *note)
 {
@@ -164,7 +166,7 @@ static void rival_info_read(
 	}
 }
 
-/* Returns the slots of this host's holds on a name that are not lost. */
+/* Returns how many slots of the name with the hash `key` this host holds in its present session. */
 static uint64_t slots_held(const struct daemon *daemon, uint64_t key)
 {
 	uint64_t count = 0;
@@ -175,7 +177,8 @@ static uint64_t slots_held(const struct daemon *daemon, uint64_t key)
 	return count;
 }
 
-/* Returns true if a rival has or would get this number at the n-th of its names. */
+/* Returns true if the request was granted, or would now get, the slot number `slot` in the pool `name`. `n` is the
+ * index of `name` among the request's names. */
 static bool gets_slot(const struct daemon *daemon, const struct rival *rival, const char *name,
 	uint32_t n, uint32_t slot)
 {
@@ -193,8 +196,9 @@ static bool gets_slot(const struct daemon *daemon, const struct rival *rival, co
 	return false;
 }
 
-/* Finds a lost hold on the n-th of a rival's names. In a pool it must have one of the rival's numbers, or this host's holds must
- * leave too few slots. */
+/* Returns true if a lost hold on `name`, the request's n-th name, blocks the request, and stores that hold in
+ * `found`. In a pool of the same size, a lost hold blocks only if it has one of the request's slot numbers, or if
+ * this host's lost and present holds leave too few slots. */
 static bool name_is_barred(const struct daemon *daemon, struct rival *rival,
 	struct rival_info *info, const char *name, uint32_t n, struct lock_note *found)
 {

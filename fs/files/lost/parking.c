@@ -59,7 +59,7 @@ void parking_watch(struct daemon *daemon)
 		daemon->parking.turns = turns_of(daemon->host.engine);
 }
 
-/* Fails the waiters that have timed out. Returns true if the others have to be looked at. */
+/* Fails the parked waiters that have timed out. Returns true if the remaining ones must be checked again. */
 static bool parking_is_due(struct daemon *daemon)
 {
 	const uint64_t turns = daemon->parking.turns;
