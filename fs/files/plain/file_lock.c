@@ -20,13 +20,14 @@
 #include "fs/files/common/request.h"
 #include "fs/files/common/wait.h"
 
-/* A request that unlocks. */
+/* An unlock request that waits for the engine's answer. */
 struct unlocking {
 	struct request request;
 	struct lock_call call;
 };
 
-/* Returns locker::file. A text has a new inode with each look-up, and all of them share one lock. */
+/* Returns the locker::file for the inode `number`. A generated file such as status.json gets a new inode at each
+ * look-up, and all those inodes share one lock. */
 static uint64_t file_of(const struct daemon *daemon, uint64_t number)
 {
 	const struct inode *inode;
@@ -36,7 +37,8 @@ static uint64_t file_of(const struct daemon *daemon, uint64_t number)
 	return (inode = inode_find(&daemon->inodes, number)) ? inode_shown(inode) : number;
 }
 
-/* Holds outlive their mount, so the number of an open file includes what tells this mount from those before. */
+/* locker::handle includes the mount's first token. Holds outlive their mount, so this mount's open files must not be
+ * confused with those of an earlier one. */
 struct locker locker_of(const struct daemon *daemon, const struct carry_file *file)
 {
 	return (struct locker){.file = file->locked,
@@ -151,7 +153,7 @@ static bool locks_are_unknown(const struct daemon *daemon)
 	return !standing.number && standing.session;
 }
 
-/* Returns false if an EVENT_UNLOCK is sure to end nothing. */
+/* Returns true if an EVENT_UNLOCK might release a lock, and false if it certainly would not. */
 static bool may_unlock(const struct daemon *daemon, const struct event *event)
 {
 	return locks_are_unknown(daemon) || file_has_locks(daemon->host.engine, event);
@@ -163,7 +165,8 @@ uint32_t lock_session(const struct daemon *daemon, struct carry_file *file)
 		const struct event release = release_of(daemon, file);
 		struct event flush = release;
 
-		/* A hold ends with its first open file, but its owner may have added parts through this one. */
+		/* A hold belongs to the open file through which it was first taken, but its owner may have added
+		 * byte ranges through this file. So check that owner's fcntl(2) locks too. */
 		flush.unlock = UNLOCK_FLUSH;
 		flush.hold = HOLD_FCNTL;
 		flush.locker.owner = file->part_owner;
@@ -183,12 +186,15 @@ static void unlocking_done(struct daemon *daemon, struct request *request, enum 
 
 	if (err == ERR_NO_MEMORY && daemon->revival)
 		server_restart();
-	if (part && err == OK) /* not earlier, because a split can fail */
+	/* Update the notes of a byte range only now, because an unlock that splits a range can fail. */
+	if (part && err == OK)
 		notes_unlock(daemon, call);
+	/* Once the owner has unlocked all that it lost with a session, the open file may be written again. */
 	if (handle && lock_session(daemon, handle->file) != host_session(&daemon->host) &&
 		!note_is_lost(daemon, call))
-		handle->file->session = 0; /* the last unlock lifts the fence of a lost session */
-	if (err == OK || err == ERR_OLD_HOST) /* then the rest of the lock still keeps others out */
+		handle->file->session = 0;
+	/* ERR_OLD_HOST leaves the bytes locked. Report success anyway, since the lock still keeps others out. */
+	if (err == OK || err == ERR_OLD_HOST)
 		fuse_reply_err(request_take(request), 0);
 	else
 		call_refuse(daemon, request_take(request), err, call);
@@ -197,7 +203,8 @@ static void unlocking_done(struct daemon *daemon, struct request *request, enum 
 
 static const struct request_type unlock_type = {.done = unlocking_done};
 
-/* Sends an EVENT_UNLOCK. For a whole file it cannot fail: without memory the reply does not wait for the batch, but ends it. */
+/* Sends an EVENT_UNLOCK, and replies to `req` unless that is NULL. Unlocking a whole file must not fail for lack of
+ * memory. If the request cannot be kept until its answer, this flushes the batch and replies at once. */
 static void unlock_ask(
 	struct daemon *daemon, fuse_req_t req, const struct lock_call *call, struct event *event)
 {
@@ -257,10 +264,12 @@ void file_lock_set(struct daemon *daemon, fuse_req_t req, const struct lock_call
 		fuse_reply_err(req, handle ? ESHUTDOWN : ESTALE);
 		carry_wait_remove(&daemon->carry, daemon->call.requeued);
 	} else if (handle->file->kind == CARRY_HOLD || (refused && call->type == F_UNLCK)) {
-		/* An open of locks/NAME holds already. Without parts the whole lock stays, and keeps others out. */
+		/* Succeed without doing anything. An open file in locks/ already holds its lock. On a mount without
+		 * range locks, unlocking a range leaves the whole lock in place, so it still keeps others out. */
 		fuse_reply_err(req, 0);
 	} else if (node && node_is_declared(node) && call->type != F_UNLCK) {
-		/* It would pass for the declared lock, and exclude none of its holders. */
+		/* Refuse to lock a file in declared/. That would look like taking the declared lock, but would block
+		 * none of its holders. */
 		plain_refuse(daemon, req, ENOLCK, call->inode, NULL);
 	} else if (refused) {
 		lock_refuse(daemon, req, ENOLCK, DEED_LOCK_PART, call->inode);
@@ -285,7 +294,8 @@ void file_lock_get(struct daemon *daemon, fuse_req_t req, const struct lock_call
 	fuse_reply_lock(req, &found);
 }
 
-/* Fills in how the process of a lock ended. To exit is the usual way to release a lock file, as flock(1) does. */
+/* Records in `event` how the lock's process ended. A normal exit is given no reason, since it is the usual way to
+ * release a lock file, as with flock(1). */
 static void end_fill(struct process *process, struct event *event)
 {
 	event->reason = process_end(process, &event->signal);
@@ -313,7 +323,8 @@ void file_lock_flush(struct daemon *daemon, fuse_req_t req, uint64_t inode, uint
 		end_fill(process, &event);
 		process_put(process);
 	}
-	/* Without the cluster's state, every close of every file would wait for etcd here. */
+	/* While the cluster's state is not loaded, reply at once. Otherwise every close of every file would wait for
+	 * etcd. */
 	if (req && locks_are_unknown(daemon)) {
 		fuse_reply_err(req, 0);
 		req = NULL;
@@ -330,7 +341,7 @@ void file_lock_release(struct daemon *daemon, struct carry_file *file)
 	if (!daemon->stopping && may_unlock(daemon, &event)) {
 		if (file->holder)
 			end_fill(file->holder, &event);
-		else if (file->tid > 0) /* the holder could be seen, and has ended unwatched */
+		else if (file->tid > 0) /* the opener was visible, but no holder is watched */
 			event.reason = REASON_UNKNOWN;
 		host_step(&daemon->host, &event);
 	}

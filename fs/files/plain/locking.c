@@ -15,19 +15,20 @@
 #include "lost_lock.h"
 #include "plain.h"
 
-#define FAMILY_MAX 64 /* generations that are searched for a holder or an opener */
+#define FAMILY_MAX 64 /* the most ancestors that are searched for a holder or an opener */
 
 struct locking {
 	struct request request;
 	struct parked parked;
 	struct lock_call call;
 	struct process_id process;
-	uint64_t id;      /* of the claim */
-	uint32_t wait;    /* its entry, see carry_wait */
-	uint32_t session; /* the end of this session parks it; 0: no such end does */
+	uint64_t id;      /* the id of the request's claim */
+	uint32_t wait;    /* the index of the request's carry_wait */
+	uint32_t session; /* the session whose end parks the request, or 0 */
 };
 
-/* Keeps the process of a new hold, to tell at the last close how it ended. */
+/* Records a granted lock's session and process in its open file. The process is kept so that the last close can
+ * report how it ended. */
 static void holder_note(
 	struct daemon *daemon, const struct locking *locking, struct carry_file *file)
 {
@@ -64,7 +65,8 @@ static void locking_end(struct daemon *daemon, struct locking *locking, enum err
 	free(locking);
 }
 
-/* Keeps a request out of the engine. It fails if it must not wait. */
+/* Parks a request, so that it waits on this host outside the engine. Fails it instead if it may not wait or was
+ * interrupted. */
 static void locking_park(struct daemon *daemon, struct locking *locking)
 {
 	daemon->carry.waits[locking->wait].since_ns = locking->parked.since_ns | CARRY_ON_FILE;
@@ -106,7 +108,9 @@ static void locking_done(struct daemon *daemon, struct request *request, enum er
 	if (err == OK && lost_lock_bars(daemon, &locking->call)) {
 		grant_return(daemon, &locking->call);
 		locking_end(daemon, locking, ERR_FENCED);
-	} else if (err == OK && is_blocked(daemon, locking)) { /* a try from an earlier session */
+	} else if (err == OK && is_blocked(daemon, locking)) {
+		/* A lost lock conflicts with this grant. That happens if a non-blocking request was sent in an
+		 * earlier session. */
 		grant_return(daemon, &locking->call);
 		locking_park(daemon, locking);
 	} else if ((err == ERR_FENCED || err == ERR_LOG) && locking->session &&
@@ -146,8 +150,9 @@ static bool may_be_contended(const struct daemon *daemon, uint64_t file)
 	return lock_of_file(daemon->host.engine, file) || host_standing(&daemon->host).loading;
 }
 
-/* Adds the caller's ancestors where they matter. A reader goes first if one of them reads. And the holder of a flock(2)
- * lock is the one that opened the file: after `exec 9>file; flock 9` that is the shell. */
+/* Adds the caller's ancestors to `event` in the two cases that need them. A request for a shared lock goes first if
+ * an ancestor has a shared lock. And the holder of a flock(2) lock is the process that opened the file: after `exec
+ * 9>file; flock 9` that is the shell. */
 static void family_fill(const struct daemon *daemon, const struct carry_file *file,
 	struct event *event, struct process_id family[FAMILY_MAX])
 {
@@ -165,8 +170,8 @@ static void family_fill(const struct daemon *daemon, const struct carry_file *fi
 			event->who.process = family[i];
 }
 
-/* Sends a request to the engine. A waiter relies on `session`, so the host gets it back when that session ends. A conversion
- * fails then, since the lock that it converts is lost. */
+/* Sends a request to the engine. A waiter is tied to `session`, and locking_done() parks it if that session ends. A
+ * waiter that converts an existing lock fails instead, since that lock is lost with the session. */
 static void locking_ask(struct daemon *daemon, struct locking *locking, uint32_t session)
 {
 	const struct lock_call *call = &locking->call;
@@ -240,14 +245,16 @@ static uint64_t since_of(const struct daemon *daemon, fuse_req_t req, uint64_t i
 	return now_ns & ~CARRY_MARKS;
 }
 
-/* Returns NULL, after a reply, if there is no memory or there are too many waiters. */
+/* Allocates the state of a lock request. Replies with ENOLCK and returns NULL if there is no memory or there are too
+ * many waiters. */
 static struct locking *locking_create(
 	struct daemon *daemon, fuse_req_t req, const struct lock_call *call)
 {
 	const uint32_t wait = wait_enter(daemon);
 	struct locking *locking = wait ? malloc(sizeof(*locking)) : NULL;
 
-	if (!locking && wait && daemon->revival) /* a waiter must not notice */
+	/* A request that is handled again after a restart must not fail for lack of memory, so restart again. */
+	if (!locking && wait && daemon->revival)
 		server_restart();
 	if (!locking) {
 		carry_wait_remove(&daemon->carry, wait);

@@ -8,7 +8,7 @@
 #include "fs/system/proc/process.h"
 #include "plain.h"
 
-/* Visits the notes that may be those of a call's owner. */
+/* Loops over the notes that may belong to the lock owner of `call`. Check each with same_owner(). */
 #define owned_each(entry, call)                                                                    \
 	for (struct note_key at_ = {0}, *once_ = &at_; once_; once_ = NULL)                        \
 		for (union carry_entry * entry; (entry = owned_next(daemon, call, &at_));)
@@ -19,7 +19,8 @@ static uint64_t file_of(const struct lock_call *call)
 	return inode_is_node(call->inode) ? plain_number(call->inode) : 0;
 }
 
-/* Returns true if a call converts or ends this lock. These are the owners of core/rules/file_lock.c. */
+/* Returns true if `note` is a lock of the call's own lock owner on the same file, so that the call converts or ends
+ * it. Owners are compared as in core/rules/file_lock.c. */
 static bool same_owner(const struct lock_note *note, const struct lock_call *call)
 {
 	if (note->file != file_of(call) || (note->kind != call->kind && note->kind != HOLD_OPEN))
@@ -27,8 +28,8 @@ static bool same_owner(const struct lock_note *note, const struct lock_call *cal
 	return note->kind == HOLD_FCNTL ? note->owner == call->owner : note->fh == call->fh;
 }
 
-/* Steps through the notes that may be those of a call's owner: those of its open file, then those of its lock owner. Begin with
- * zeroes. Returns NULL at the end. */
+/* Returns the next note that may belong to the call's lock owner, or NULL at the end. It searches first by the open
+ * file, then by the fcntl(2) owner. `*at` is the position, and must be zeroed before the first call. */
 static union carry_entry *owned_next(
 	const struct daemon *daemon, const struct lock_call *call, struct note_key *at)
 {
@@ -44,7 +45,8 @@ static union carry_entry *owned_next(
 	return entry;
 }
 
-/* Takes some bytes out of a note that has any of them. If the table has no room for a split, the note stays whole. */
+/* Removes the byte range `cut` from a note that overlaps it. If the note must be split and the carry has no room for
+ * the second half, the note stays whole. */
 static void note_cut(struct daemon *daemon, union carry_entry *entry, struct range cut)
 {
 	struct lock_note right = note_read(entry);
@@ -63,7 +65,7 @@ static void note_cut(struct daemon *daemon, union carry_entry *entry, struct ran
 		note_remove(daemon, entry);
 }
 
-/* Takes the bytes of a call out of its owner's notes, except for `kept`. */
+/* Removes the call's byte range from all notes of its lock owner, except the note `kept`. */
 static void notes_replace(
 	struct daemon *daemon, const struct lock_call *call, const union carry_entry *kept)
 {
@@ -77,7 +79,8 @@ static void notes_replace(
 	}
 }
 
-/* Returns a call that also covers the owner's adjoining notes of the same mode, so that they become one. */
+/* Returns a copy of `call` whose range also covers the owner's adjoining notes of the same mode, so that they merge
+ * into one note. */
 static struct lock_call call_widen(const struct daemon *daemon, const struct lock_call *call)
 {
 	struct lock_call wide = *call;
@@ -121,7 +124,8 @@ void notes_release(struct daemon *daemon, const struct carry_file *file)
 	}
 }
 
-/* Returns true if a call's owner has a note from the present session, or with `lost` from an earlier one. */
+/* Returns true if the call's lock owner has a note from the present session. If `lost` is true, looks for a note
+ * from an earlier session instead. */
 static bool note_exists(const struct daemon *daemon, const struct lock_call *call, bool lost)
 {
 	owned_each(entry, call) {
@@ -160,7 +164,7 @@ static void note_compare(struct daemon *daemon, union carry_entry *entry, uint32
 		note_remove(daemon, entry);
 }
 
-/* Adds an exact note for a hold whose open file has one of kind HOLD_OPEN. */
+/* Adds an exact note for the engine's `hold` if its open file has a guessed note (kind HOLD_OPEN), see note_guess(). */
 static void note_refine(struct daemon *daemon, const struct record *hold, uint32_t session)
 {
 	notes_each(entry, NOTES_BY_SESSION, hold->locker.file, session) {
@@ -230,7 +234,8 @@ void notes_check(struct daemon *daemon)
 	}
 }
 
-/* Notes the locks that a server without notes has granted through an open file. Its opener stands for the holder. */
+/* Writes a guessed note for an open file that was locked under an older server, which kept no notes. The note names
+ * the file's opener as the holder. */
 static void note_guess(struct daemon *daemon, struct carry_file *file)
 {
 	struct process *opener = process_get(file->tid);
@@ -256,7 +261,8 @@ void notes_guess(struct daemon *daemon)
 			note_guess(daemon, handle->file);
 }
 
-/* An owner may take both kinds of lock through one open file, as in the engine. */
+/* Returns true if the lock in `note` conflicts with `call`. As in the engine, a flock(2) lock and an fcntl(2) lock
+ * do not conflict if both are taken through the same open file. */
 static bool conflicts(const struct lock_note *note, const struct lock_call *call)
 {
 	return note->file == file_of(call) && !(note->shared && call->type == F_RDLCK) &&

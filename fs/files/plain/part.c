@@ -8,7 +8,7 @@
 #include "fs/files/common/daemon.h"
 
 #define FIRST_PID_NAMESPACE 0xeffffffc /* the kernel's fixed inode number for it */
-#define KTHREADD 2                     /* its pid in that namespace */
+#define KTHREADD 2                     /* the pid of kthreadd in that namespace */
 
 bool mount_has_parts(const struct daemon *daemon)
 {
@@ -38,8 +38,9 @@ struct range part_of(const struct flock *lock)
 	return (struct range){.start = start, .tail = len ? INT64_MAX - (start + len - 1) : 0};
 }
 
-/* The kernel turns every number into 0 that is no process in the mount's pid namespace, negative ones too. A caller that
- * signals the holder would then hit its own process group. The kernel's thread kthreadd ignores all signals. */
+/* Returns the pid that F_GETLK reports as the holder. The kernel turns any number that is not a process in the
+ * mount's pid namespace into 0, and a caller that signals pid 0 hits its own process group. So an unknown or dead
+ * holder is reported as kthreadd, which ignores all signals. That is possible only in the first pid namespace. */
 static int32_t pid_reported(int32_t pid)
 {
 	struct stat namespace;

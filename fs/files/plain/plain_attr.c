@@ -40,7 +40,7 @@ struct node *plain_root(const struct daemon *daemon, const char *name)
 
 static mode_t type_of(enum node_type type)
 {
-	/* The type has two bits in an inode. */
+	/* An inode number has two bits for the type, so the table needs four entries. */
 	static const mode_t types[4] = {
 		[NODE_FILE] = S_IFREG, [NODE_FOLDER] = S_IFDIR, [NODE_LINK] = S_IFLNK};
 
@@ -58,7 +58,8 @@ static struct timespec time_of(int64_t ns)
 	return time;
 }
 
-/* The roots belong to the daemon's user. Their times are those of the mount until something in them changes. */
+/* Fills in the owner and times of a top folder such as run/. It belongs to the daemon's user, and shows the time of
+ * the mount until something in it changes. */
 static void root_stat(const struct daemon *daemon, struct stat *st)
 {
 	const struct timespec started = time_of(daemon->carry.head->started_wall_ms * 1000000);
@@ -100,7 +101,9 @@ void plain_reply_entry(struct daemon *daemon, fuse_req_t req, struct node *node)
 		.attr_timeout = plain_timeout(daemon)};
 
 	plain_stat(daemon, node, &entry.attr);
-	if (node->opens == 0) /* the kernel gets the size now, and drops its pages at the open */
+	/* The kernel's view of a closed file is current from now on: this reply has the size, and the kernel drops
+	 * the cached pages at the next open. */
+	if (node->opens == 0)
 		node->kept.shown = node->version;
 	if (fuse_reply_entry(req, &entry) == 0)
 		removed_note_lookup(&daemon->host, node);
@@ -111,7 +114,7 @@ void plain_getattr(struct daemon *daemon, fuse_req_t req, uint64_t inode)
 	const struct node *node = inode_known(daemon, inode);
 	struct stat st;
 
-	if (!node) { /* the kernel resolves the path once more */
+	if (!node) { /* ESTALE makes the kernel resolve the path again */
 		fuse_reply_err(req, ESTALE);
 		return;
 	}
