@@ -10,7 +10,7 @@
 #define NOREPLACE 1 /* RENAME_NOREPLACE of renameat2(2) */
 #define EXCHANGE 2  /* RENAME_EXCHANGE */
 
-/* Returns true if an error needs an explanation. The others are known from every disk. */
+/* Returns true if the file "why" should explain this error. The other errors mean the same as on any file system. */
 static bool needs_reason(int err, const struct node *folder)
 {
 	if (folder->number == NODE_DECLARED && err != ENOENT)
@@ -100,7 +100,8 @@ int plain_prepare(struct daemon *daemon, fuse_req_t req, uint64_t folder, const 
 	return 0;
 }
 
-/* Asks for a change that gives a file this name, or replies with `err` if that is not 0. */
+/* Carries out a change that gives a file the name `name` in `folder`. If `err` is not 0, replies with that error
+ * instead. */
 static void name_give(struct daemon *daemon, fuse_req_t req, int err, uint64_t folder,
 	const char *name, const struct change *change, struct proposal *proposal)
 {
@@ -148,8 +149,8 @@ void plain_link(
 		&(struct proposal){.event.record = RECORD_LINK});
 }
 
-/* Checks whether this user may take a name from its file, if it has one. `moves`: the file moves to another folder.
- * Returns 0 or an errno. */
+/* Checks that the user may remove or replace the name at `place`, if that name exists. `moves` is true if its file
+ * moves to another folder. Returns 0 or an errno. */
 static int may_take(
 	const struct daemon *daemon, fuse_req_t req, const struct location *place, bool moves)
 {
@@ -167,7 +168,7 @@ static int may_take(
 		: 0;
 }
 
-/* Asks for a change that takes the name at `place` from its file, if it has one. */
+/* Carries out a removal or a rename. `place` is the name that is removed or replaced, and need not exist. */
 static void name_take(struct daemon *daemon, fuse_req_t req, enum record_kind kind,
 	struct change *change, const struct location *place)
 {

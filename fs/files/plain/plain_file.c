@@ -11,7 +11,7 @@
 
 struct plain_file {
 	struct handle handle;
-	uint64_t node;        /* its number */
+	uint64_t node;        /* the file's node::number */
 	struct node *removed; /* the file, if it was opened after its removal; else NULL */
 };
 
@@ -124,8 +124,9 @@ void plain_open(struct daemon *daemon, fuse_req_t req, uint64_t unique, uint64_t
 		plain_reply_open(daemon, req, unique, node, false);
 }
 
-/* Returns true for the file with which vim tests a folder. If that can be created, vim moves the old file away before it writes.
- * A name would be open to all meanwhile, and its watch would begin again. Otherwise vim writes in place. */
+/* Returns true if vim is creating its test file "4913" in declared/. If that succeeded, vim would save by first moving
+ * the old declaration away. Anybody could take the lock meanwhile, and its watch would start over. If it fails, vim
+ * writes in place. */
 static bool is_vims_test(const struct change *change, int flags)
 {
 	return change->at.folder == NODE_DECLARED && strcmp(change->at.name, "4913") == 0 &&

@@ -13,15 +13,17 @@
 #include "fs/system/proc/caller.h"
 #include "plain.h"
 
-#define MANY_FOLDERS UINT64_MAX /* for node::kept::planted */
+#define MANY_FOLDERS UINT64_MAX /* in node::kept::planted: found in several folders */
 
 enum follow {
 	FOLLOW_FREELY,
-	FOLLOW_TO_FOLDER, /* only with a slash behind the target, so that it cannot lead to a file */
+	/* Follow the link with a slash appended to its target, so that it can only lead to a folder. */
+	FOLLOW_TO_FOLDER,
 	FOLLOW_NOT,
 };
 
-/* Returns true if the kernel may take a denied lookup for the removal of the name (fact 34). */
+/* Returns true if this kernel may forget a name whose lookup is denied, as Linux does before 7.3 (fact 34 in
+ * ../../FUSE.md). */
 static bool denial_unlinks(void)
 {
 	struct utsname system;
@@ -31,15 +33,16 @@ static bool denial_unlinks(void)
 		major < 7 || (major == 7 && minor < 3);
 }
 
-/* Returns the error for a user who may not search the folder of `node`, which is NULL if there is no such file. A working
- * directory must keep its name, or getcwd(3) fails there. Every kernel leaves the name alone after ENOMEM. */
+/* Returns the errno for a lookup in a folder that the user may not search. `node` is the file with that name, or NULL.
+ * Older kernels forget the name after EACCES, which breaks getcwd(3) in that directory. So on those, a possible working
+ * directory gets ENOMEM, after which every kernel keeps the name. */
 static int denial_of(const struct node *node)
 {
 	return node && node->kept.entered && denial_unlinks() ? ENOMEM : EACCES;
 }
 
-/* Returns true if everybody may put a link into this folder, and the link belongs to none of the users whom `uid` has to
- * trust there: itself, the folder's owner and root. */
+/* Returns true if a symbolic link may have been planted as a trap for the user `uid`: its folder is public like /tmp,
+ * and the link belongs neither to `uid`, nor to the folder's owner, nor to root. */
 static bool is_planted(const struct node *folder, const struct node *link, uid_t uid)
 {
 	const bool top = folder->number < NODE_FIRST;
@@ -49,7 +52,8 @@ static bool is_planted(const struct node *folder, const struct node *link, uid_t
 		link->uid != (top ? geteuid() : folder->uid);
 }
 
-/* Notes where a user has found a planted link. Its owner could move or remove it before the kernel reads it. */
+/* If the link is planted, records the folder in which the user has found it. The link's owner could move or remove it
+ * before the kernel reads it. */
 static void planted_note(struct node *link, const struct node *folder, uid_t uid)
 {
 	if (is_planted(folder, link, uid) && link->kept.planted != folder->number)
@@ -84,8 +88,8 @@ void plain_access(struct daemon *daemon, fuse_req_t req, struct node *node, unsi
 	fuse_reply_err(req, err);
 }
 
-/* Returns how many levels below `folder` the target lies, if each of its names is a folder. Else returns 0. No folder has
- * the name "..". */
+/* Returns how many levels below `folder` a link's target lies. Returns 0 unless the target is a relative path that
+ * consists only of existing folders, without "..". */
 static unsigned depth_of(const struct node *folder, const char *target)
 {
 	char path[PATH_MAX + 1], *rest = strcpy(path, target);
@@ -106,9 +110,9 @@ static unsigned depth_of(const struct node *folder, const char *target)
 	return depth;
 }
 
-/* Judges a planted link by its name in `folder`. Its owner can change the target between this check and the kernel's next
- * lookup. A link that then takes a name in `folder` is checked by itself. One further down is not, and the kernel may have
- * found a moved link in another folder. */
+/* Decides how a planted link in `folder` may be followed. After this check, the link's owner could replace the target
+ * with another link. That link would be checked in turn if it is directly in `folder`, but not if it is further down. A
+ * link that was moved gets stricter rules, since the kernel may resolve its target in another folder. */
 static enum follow follow_in(const struct node *folder, const struct node *link, const char *target)
 {
 	const bool moved = link->kept.planted && link->kept.planted != folder->number;
@@ -116,14 +120,15 @@ static enum follow follow_in(const struct node *folder, const struct node *link,
 
 	if (depth > 0)
 		return depth > 1 || moved ? FOLLOW_TO_FOLDER : FOLLOW_FREELY;
-	/* It may name the holder of a lock, such as "4321" or "ada@box.4321". */
+	/* Allow a target that does not exist and looks like the holder of a lock, such as "4321" or "ada@box.4321". */
 	if (!moved && !strchr(target, '/') && strpbrk(target, "0123456789") &&
 		!entry_find(folder, target))
 		return FOLLOW_FREELY;
 	return FOLLOW_NOT;
 }
 
-/* Returns how a user may follow a link, by the rule of fs.protected_symlinks. The strictest of its names counts. */
+/* Returns how a user may follow a link, by the rule of fs.protected_symlinks. If the link has several names, the
+ * strictest result applies. */
 static enum follow follow_of(const struct node *link, const char *target, uid_t uid)
 {
 	enum follow follow = FOLLOW_FREELY;
@@ -143,7 +148,8 @@ static enum follow follow_of(const struct node *link, const char *target, uid_t 
 										   : FOLLOW_NOT;
 }
 
-/* The kernel sends the same request to follow a link and for readlink(2). */
+/* Replies with a link's target, unless the user may not follow the link. The kernel sends the same request to follow a
+ * link and for readlink(2), so caller_reads_link() tells the two apart. */
 void plain_readlink(struct daemon *daemon, fuse_req_t req, uint64_t inode)
 {
 	const struct fuse_ctx *ctx = fuse_req_ctx(req);

@@ -1,10 +1,10 @@
-/* Recovers the files of run/ and files/ after a restart. A write reaches the disk at once, but the log only within a
- * second. */
+/* Recovers the files of run/ and files/ after a restart. A write goes to the file's contents at once, but is logged up
+ * to a second later, so the log may lack the last writes. */
 #include "fs/files/common/daemon.h"
 #include "fs/engine/files.h"
 #include "plain.h"
 
-/* Reports the writes that the previous server noted to the engine. */
+/* Tells the engine of the writes that the previous server recorded in the carry but did not log. */
 static void writes_recover(struct daemon *daemon)
 {
 	const uint64_t count = daemon->carry.head->n_writes;
@@ -23,8 +23,8 @@ static void writes_recover(struct daemon *daemon)
 	}
 }
 
-/* Compares the files with the disk. Notes the differences for the next server, in case this one crashes before they are
- * logged. */
+/* Updates the engine's files from their contents on the disk. Records the changes in the carry for the next server, in
+ * case this server crashes before they are logged. */
 static void disk_recover(struct daemon *daemon)
 {
 	const struct node *node = node_after(daemon->host.engine, NODE_ROOTS);
@@ -42,7 +42,8 @@ void plain_recover(struct daemon *daemon, bool again)
 
 	for (; node; node = next) {
 		next = node_after(daemon->host.engine, node->number);
-		/* Only the previous server knew which folders of a live mount were entered. */
+		/* If the mount has outlived the previous server, any folder may be a process's working directory. Only
+		 * that server knew which ones are. */
 		node->kept.entered = node->type == NODE_FOLDER && again;
 		files->drop(&daemon->host, node->number, true);
 	}

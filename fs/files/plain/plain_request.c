@@ -14,7 +14,8 @@ const struct file_backend *plain_files(const struct daemon *daemon, const struct
 	return node->kept.removed ? &files_removed : host_files(&daemon->host);
 }
 
-/* Returns true if a create has found its name taken, and may open that file. In declared/ another name can be in the way. */
+/* For a create that found its name taken, returns true if the request may open the existing file instead. In declared/
+ * the conflict can be with a file of another name, and then there is nothing to open. */
 static bool has_rival(const struct daemon *daemon, const struct plain_request *request)
 {
 	return !(request->flags & O_EXCL) &&
@@ -22,7 +23,8 @@ static bool has_rival(const struct daemon *daemon, const struct plain_request *r
 			plain_named(daemon, request->inode, request->name));
 }
 
-/* Opens the file that another host created first. After ESTALE the kernel looks the name up again. */
+/* Answers a create by opening the file that another host created first. If that file is gone or is not a regular file,
+ * replies with ESTALE, so that the kernel looks the name up again. */
 static void rival_open(struct daemon *daemon, fuse_req_t req, struct plain_request *request)
 {
 	struct node *node = plain_named(daemon, request->inode, request->name);
@@ -34,7 +36,8 @@ static void rival_open(struct daemon *daemon, fuse_req_t req, struct plain_reque
 		fuse_reply_err(req, err);
 	} else if ((request->flags & O_TRUNC) && node->size > 0) {
 		request->name[0] = '\0';
-		/* The kernel's numbers are even, so the next one is free for a second ticket. */
+		/* The truncation is a second event for this request, and needs an id of its own. The kernel's request
+		 * ids are even, so the next number is unused. */
 		daemon->host.call.unique = claim_number(request->unique) + 1;
 		daemon->call.noted = (struct carry_request){.unique = request->unique};
 		daemon->host.call.relies = 0;
@@ -66,7 +69,8 @@ static void success_reply(struct daemon *daemon, fuse_req_t req,
 			daemon, req, request->unique, node, request->reply == REPLY_CREATE);
 }
 
-/* Does a request once more, whose file was removed before the commit and is kept for the kernel. */
+/* Repeats an open or a change of attributes whose file was removed before the commit. The request now applies to the
+ * removed file, which is kept for the kernel. */
 static void request_repeat(struct daemon *daemon, fuse_req_t req, struct plain_request *request)
 {
 	if (request->reply == REPLY_OPEN)
@@ -75,7 +79,7 @@ static void request_repeat(struct daemon *daemon, fuse_req_t req, struct plain_r
 		plain_setattr(daemon, req, request->inode, &request->attr, request->to_set, NULL);
 }
 
-/* file_request::done. */
+/* Replies to a request that the backend has finished. This is the callback file_request::done. */
 static void request_done(struct file_request *file, int error)
 {
 	struct plain_request *request = container_of(file, struct plain_request, file);
@@ -89,7 +93,7 @@ static void request_done(struct file_request *file, int error)
 
 	if (node && (reply == REPLY_WRITE || reply == REPLY_OPEN) && node->mode != request->mode)
 		fuse_lowlevel_notify_inval_inode(
-			daemon->session, request->inode, -1, 0); /* only the mode */
+			daemon->session, request->inode, -1, 0); /* attributes only, not pages */
 	if (node && err == OK && request->edits && node->kept.shown + 1 == node->version)
 		node->kept.shown++; /* the kernel knows of its own write */
 	if (err == OK && error == 0)
@@ -106,7 +110,8 @@ static void request_done(struct file_request *file, int error)
 			request->name[0] ? request->name : NULL);
 }
 
-/* Takes the engine's answer. It completes a request that has waited for its commit. */
+/* Stores the engine's answer to a request. If the request has waited for its commit, also replies to it and frees
+ * it. */
 static void answer_take(struct daemon *daemon, struct request *base, enum err err)
 {
 	struct plain_request *request = container_of(base, struct plain_request, request);
@@ -127,7 +132,9 @@ static uint64_t request_unique(const struct daemon *daemon, const struct request
 
 static const struct request_type plain_type = {.done = answer_take, .unique = request_unique};
 
-/* Returns a request that lives until it is done, or NULL after a reply. `node` is its file, or the folder of its name. */
+/* Initializes a request from `form` and returns it: a copy on the heap if it must wait for a commit, or else `form`
+ * itself. `node` is the request's file, or the folder that has its name. On failure, replies with an error and returns
+ * NULL. */
 static struct plain_request *request_begin(struct daemon *daemon, fuse_req_t req,
 	struct plain_request *form, const struct node *node, const struct event *event)
 {
@@ -155,7 +162,8 @@ static struct plain_request *request_begin(struct daemon *daemon, fuse_req_t req
 	return request;
 }
 
-/* Hands a request to its backend. It takes system calls to find the process, so that is done only if it is `logged`. */
+/* Hands a request to its backend. Identifying the calling process costs system calls, so that is done only if `logged`
+ * says that the log may need it. */
 static void request_send(struct daemon *daemon, struct plain_request *request,
 	struct proposal *proposal, bool logged)
 {
@@ -183,7 +191,7 @@ void plain_change(struct daemon *daemon, fuse_req_t req, struct plain_request *r
 	proposal->event.change = change;
 	strcpy(request->name, change->at.name);
 	if (change->at.folder == NODE_DECLARED && change->to.folder == NODE_DECLARED)
-		strcpy(request->name, change->to.name); /* that is the one to be refused */
+		strcpy(request->name, change->to.name); /* a refusal is about the new name */
 	if (!(request = request_begin(daemon, req, request, node, &proposal->event)))
 		return;
 	if (promise && !request->files->waits) {

@@ -30,7 +30,7 @@ int plain_may(const struct daemon *daemon, fuse_req_t req, uint64_t inode, unsig
 		return (rights & MAY_SEARCH) && node->type == NODE_FILE && !(node->mode & 0111)
 			? EACCES
 			: 0;
-	/* The write bits of a declaration are about its lock. */
+	/* Only its owner may write to a declaration, because its write bits say who may take the lock. */
 	if (node_is_declared(node) && (rights & MAY_WRITE))
 		return uid == node->uid ? 0 : EACCES;
 	const unsigned group = node->mode >> 3 & rights, others = node->mode & rights;

@@ -12,16 +12,17 @@
 #include "fs/system/message.h"
 
 #define NAME ".refresh"
-#define TRIES 8 /* the kernel ignores a reply if another request has changed the inode meanwhile */
-#define PATIENCE_NS 5000000000ULL /* for one look-up */
-#define MARKS 999                 /* nanoseconds by which a time is off at most */
+/* The most look-ups for one file. The kernel ignores a reply if another request has changed the inode meanwhile. */
+#define TRIES 8
+#define PATIENCE_NS 5000000000ULL /* the timeout of one look-up */
+#define MARKS 999                 /* the most nanoseconds that a reply adds to the mtime */
 
 static size_t queue_count(const struct refresh *refresh)
 {
 	return refresh->queue.len / sizeof(uint64_t);
 }
 
-/* Returns the file whose turn it is, or NULL if it is gone or the queue is empty. */
+/* Returns the first file in the queue, or NULL if that file is gone or the queue is empty. */
 static struct node *queue_head(const struct daemon *daemon)
 {
 	const struct refresh *refresh = &daemon->refresh;
@@ -66,7 +67,8 @@ static bool queue_fill(struct daemon *daemon)
 	return true;
 }
 
-/* Gives a file up. Only the first of several failures is logged. */
+/* Drops the first file from the queue without refreshing it. Logs a warning only for the first of several failures in a
+ * row. */
 static void head_abandon(struct daemon *daemon)
 {
 	struct refresh *refresh = &daemon->refresh;
@@ -80,7 +82,8 @@ static void head_abandon(struct daemon *daemon)
 	queue_pop(refresh);
 }
 
-/* Sends the prober to the next file, unless it is busy. If it is late, gives all files up. */
+/* Asks the prober to look up the next file in the queue, unless the prober is busy. If its current look-up has timed
+ * out, drops all queued files instead. */
 static void prober_send(struct daemon *daemon)
 {
 	struct refresh *refresh = &daemon->refresh;
@@ -169,7 +172,8 @@ void refresh_expire(struct daemon *daemon)
 {
 	struct refresh *refresh = &daemon->refresh;
 
-	/* If the server itself was held up, the prober may be waiting for its reply. */
+	/* If this call comes over a second late, the server itself was held up, and the prober may be waiting for the
+	 * server's reply. So extend the deadline. */
 	if (clock_mono() > refresh->due_ns + PATIENCE_NS / 5) {
 		refresh->due_ns = clock_mono() + PATIENCE_NS;
 		return;

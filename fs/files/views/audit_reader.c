@@ -9,10 +9,12 @@
 #include "fs/carry/barrier.h"
 #include "fs/files/common/daemon.h"
 
-#define READ_MOST (1 << 20) /* bytes of one read: 256 pages of 4 KiB */
-/* Empty replies that end a pass: a buffered reader takes the first for the end of its last block. */
+#define READ_MOST (1 << 20) /* the most bytes of one read: 256 pages of 4 KiB */
+/* The number of empty replies that end a pass (see audit_reader.h). A buffered reader takes the first one only for the
+ * end of its last block, and reads again. */
 #define ENDS 3
-/* Bytes of new lines that a pass still takes, so that a quiet log is an ordinary file. */
+/* A pass includes up to this many bytes of lines that were added after it began, so that a quiet log behaves like an
+ * ordinary file. */
 #define GROWTH (1 << 20)
 
 void audit_pin(struct daemon *daemon, struct audit *audit, bool follow)
@@ -24,7 +26,7 @@ void audit_pin(struct daemon *daemon, struct audit *audit, bool follow)
 	journal_pin(journal, &audit->pin);
 }
 
-/* The `seq` of the first line that begins at or after `offset`; 0 if it cannot be told. */
+/* Returns the `seq` of the first line that begins at or after `offset`, or 0 if it cannot be read. */
 static uint64_t seq_after(struct daemon *daemon, uint64_t offset)
 {
 	char data[8192];
@@ -44,8 +46,9 @@ static uint64_t seq_after(struct daemon *daemon, uint64_t offset)
 	return scan_u64(&scan);
 }
 
-/* Moves a reader to the next file of the log. If lines are missing before that, it stays until it has read the notice, so
- * that a new server finds the gap again. */
+/* Moves a reader from the log offset `at` to `next`, where the next file of the log begins. If a reader of `audit`
+ * would miss lines, prepares the "missed" notice instead. That reader stays in place until it has read the notice, so
+ * that a new server would find the gap again. */
 static void skip_ahead(struct daemon *daemon, struct audit *audit, uint64_t at, uint64_t next)
 {
 	struct carry_file *file = audit->handle.file;
@@ -53,7 +56,7 @@ static void skip_ahead(struct daemon *daemon, struct audit *audit, uint64_t at, 
 
 	if (file->follow && file->next_seq && seq > file->next_seq) {
 		audit->missed.len = audit->missed_at = 0;
-		text_put(&audit->missed, file->within ? "\n" : ""); /* the rest of it is gone */
+		text_put(&audit->missed, file->within ? "\n" : ""); /* end the partly read line */
 		text_put(&audit->missed, "{\"event\":\"missed\",\"count\":");
 		text_u64(&audit->missed, seq - file->next_seq);
 		text_put(&audit->missed, "}\n");
@@ -65,7 +68,8 @@ static void skip_ahead(struct daemon *daemon, struct audit *audit, uint64_t at, 
 	file->within = false;
 }
 
-/* Notes a read that ends at `end`, before its reply. From here on, put_at() can take that read back. */
+/* Records in the carry, before the reply, that a read ends at the offset `end`. Also saves the reader's previous line,
+ * so that put_at() can undo the read. */
 static void read_note(struct carry_file *file, uint64_t end)
 {
 	file->from_seq = (uint32_t)file->next_seq;
@@ -75,7 +79,7 @@ static void read_note(struct carry_file *file, uint64_t end)
 	in_this_order();
 }
 
-/* Replies with the rest of the line that says what was missed. After a crash the next server repeats that line, unless
+/* Replies with the unread part of the "missed" notice. After a crash the next server repeats the notice, unless
  * `next_seq` has moved past the gap. */
 static void missed_reply(struct audit *audit, fuse_req_t req, size_t size)
 {
@@ -88,7 +92,7 @@ static void missed_reply(struct audit *audit, fuse_req_t req, size_t size)
 
 	read_note(file, file->expected + part);
 	file->bridged -= part;
-	file->skipped -= part; /* its bytes count as read, and the log does not have them */
+	file->skipped -= part; /* the notice advances the offset, but is not in the log */
 	file->within = rest[part - 1] != '\n';
 	fuse_reply_buf(req, rest, part);
 	audit->missed_at += part;
@@ -139,8 +143,9 @@ static void put_inside(struct audit *audit, uint64_t offset)
 	file->expected = offset;
 }
 
-/* Moves a reader. The bytes that it has skipped count only near its last read. If that read comes again, the reader still
- * knows its line, since a new server may have deleted the file. */
+/* Moves a reader to `offset`. Keeps the count of skipped bytes only if is_near() is true there. If the last read is
+ * being repeated, restores `next_seq` to its value before that read, since a new server may have deleted the log file
+ * that has the line. */
 static void put_at(struct audit *audit, uint64_t offset)
 {
 	struct carry_file *file = audit->handle.file;
@@ -156,7 +161,8 @@ static void put_at(struct audit *audit, uint64_t offset)
 	audit->missed.len = audit->missed_at = 0;
 }
 
-/* Returns how much of what was read lies before a gap. A host's copy of a cluster's log may lack lines between two files. */
+/* Returns how many bytes of `data` lie before the first gap in the line numbers. `data` was read at the log offset
+ * `at`, where the line `seq` is. A host's copy of a cluster's log may lack lines between two files. */
 static size_t before_gap(
 	struct daemon *daemon, uint64_t seq, uint64_t at, const char *data, size_t len)
 {
@@ -166,7 +172,7 @@ static size_t before_gap(
 	return len;
 }
 
-/* Reads for `audit`, up to the next gap. */
+/* Reads from the log for a reader of `audit`, and stops at the next gap. Returns as journal_read() does. */
 static ssize_t stream_read(
 	struct daemon *daemon, struct carry_file *file, uint64_t at, char *data, size_t size)
 {
@@ -179,7 +185,8 @@ static ssize_t stream_read(
 	return len;
 }
 
-/* Sets where the pass ends, before a read at `at`. It does not grow across lines that are deleted. */
+/* Updates where the reader's pass ends, before a read at the log offset `at`. A running pass is extended to the log's
+ * end, unless the log has grown by more than GROWTH or the lines after the pass are already deleted. */
 static void pass_update(struct journal *journal, struct audit *audit, uint64_t at)
 {
 	const uint64_t end = journal_end(journal), to = audit->pin.to;
@@ -194,7 +201,8 @@ static void pass_update(struct journal *journal, struct audit *audit, uint64_t a
 		audit->goal = audit->pin.to;
 }
 
-/* Reads for `audit.jsonl`. With `near` it continues where a part of the log is lost, since sendfile(2) ends at a short read. */
+/* Reads from the log for a reader of `audit.jsonl`, up to the end of its pass. If `near` is true (see is_near()), skips
+ * missing parts of the log and goes on, since sendfile(2) would stop at a short read. */
 static ssize_t pass_read(
 	struct journal *journal, struct audit *audit, bool near, char *data, size_t size)
 {
@@ -218,13 +226,14 @@ static ssize_t pass_read(
 	return (ssize_t)len;
 }
 
-/* Returns where in the log a read at `offset` begins. */
+/* Moves the reader to `offset` in its open file, and returns the log offset at which the read begins. */
 static uint64_t place_find(struct daemon *daemon, struct audit *audit, uint64_t offset, bool cached)
 {
 	struct journal *journal = &daemon->host.journal;
 	struct carry_file *file = audit->handle.file;
 
-	/* The page cache would fill a short reply up with zeros. The kernel ends such a copy at the size that it knows. */
+	/* Begin a new pass after a seek. Also do so for a read into the page cache, where the kernel would pad a short
+	 * reply with zeros. Such a reader still ends, at the file size that the kernel knows. */
 	if (!is_near(file, offset) || (cached && file->skipped == 0))
 		audit->goal = 0;
 	if (file->follow && file->next_seq && is_inside(file, offset) &&
@@ -247,7 +256,8 @@ static uint64_t place_find(struct daemon *daemon, struct audit *audit, uint64_t 
 	return next;
 }
 
-/* Moves the reader, and reads unless it has to be told what it missed. Returns as journal_read() does. */
+/* Moves the reader to the requested offset and reads into `data`. Returns as journal_read() does, or 0 if the reader
+ * must first get a "missed" notice. */
 static ssize_t bytes_find(struct daemon *daemon, struct audit *audit, const struct audit_ask *ask,
 	char data[READ_MOST])
 {
@@ -265,7 +275,7 @@ static ssize_t bytes_find(struct daemon *daemon, struct audit *audit, const stru
 	return pass_read(journal, audit, near, data, size);
 }
 
-/* Puts a reader back where it stood. */
+/* Restores a reader's position from the copies `before` and `file`. */
 static void reader_restore(
 	struct audit *audit, const struct audit *before, const struct carry_file *file)
 {
@@ -282,7 +292,8 @@ static void reader_restore(
 struct audit_bytes audit_fetch(
 	struct daemon *daemon, struct audit *audit, const struct audit_ask *ask)
 {
-	/* As much as the kernel ever asks for: it takes a shorter reply for the end of the file, and sendfile(2) ends. */
+	/* The buffer fits the kernel's largest read, because the kernel takes a shorter reply for the end of the file,
+	 * and sendfile(2) would stop there. */
 	static char data[READ_MOST];
 	const struct audit before = *audit;
 	const struct carry_file file = *audit->handle.file;

@@ -9,12 +9,12 @@
 
 struct lost_list {
 	const struct daemon *daemon;
-	uint64_t file; /* as lock_note::file; 0: all */
+	uint64_t file; /* the lock to list, as in lock_note::file; 0 for all locks */
 	struct text *text;
 	size_t count;
 };
 
-/* Writes the member "ranges" as a holder has it. */
+/* Writes the JSON member "ranges" in the same form as for a holder, or nothing for a lock on a whole file. */
 static void part_write(struct range part, struct text *text)
 {
 	if (!range_is_part(part))

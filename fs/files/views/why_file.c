@@ -54,7 +54,8 @@ static void busy_write(const struct refusal *refusal, struct text *text)
 		text_put(text, "it was in use until a moment ago; try again");
 }
 
-/* EAGAIN, EEXIST and ETIMEDOUT: it was held, or somebody came first. */
+/* Explains EAGAIN, EEXIST and ETIMEDOUT, which usually mean that somebody else held the lock or was ahead in the
+ * queue. */
 static void held_write(const struct refusal *refusal, struct text *text)
 {
 	if (why_is_reason(refusal)) {
@@ -136,7 +137,7 @@ static void absent_write(const struct refusal *refusal, struct text *text)
 	}
 }
 
-/* EPERM: somebody else's. */
+/* Explains EPERM, which usually means that the lock, freeze or job belongs to somebody else. */
 static void permission_write(const struct refusal *refusal, struct text *text)
 {
 	const bool known = refusal->deed != DEED_CHANGE && refusal->dir != INODE_JOBS &&
@@ -220,7 +221,8 @@ static void log_write(const struct refusal *refusal, struct text *text)
 	text_put(text, "; no locks are granted until it can");
 }
 
-/* Explains a refused import. Returns false if it is none, or its error needs no words of its own. */
+/* Explains a refused import. Returns false, and writes nothing, if the request was not an import or the usual
+ * explanation of its errno applies. */
 static bool import_write(const struct refusal *refusal, struct text *text)
 {
 	if (refusal->dir != INODE_ROOT || refusal->deed != DEED_WRITE ||
@@ -292,7 +294,7 @@ static void reason_write(const struct refusal *refusal, struct text *text)
 	}
 }
 
-/* Says that the reader holds the lock itself. Returns false if it does not. */
+/* If the process that reads "why" itself holds the lock that was in the way, says so and returns true. */
 static bool own_write(fuse_req_t req, const struct refusal *refusal, struct text *text)
 {
 	char name[NAME_MAX_LEN + 1];
@@ -306,7 +308,8 @@ static bool own_write(fuse_req_t req, const struct refusal *refusal, struct text
 	return true;
 }
 
-/* A later command may have failed before it reached the mount. */
+/* Appends the age of an old refusal. The reader may be asking about a later command, which failed before it reached the
+ * mount. */
 static void age_write(const struct refusal *refusal, struct text *text)
 {
 	const uint64_t age_ms = (clock_mono() - refusal->by.at_ns) / 1000000;

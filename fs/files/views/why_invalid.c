@@ -14,7 +14,7 @@ bool why_is_reason(const struct refusal *refusal)
 	return refusal->deed == DEED_WRITE && reason_is_meant(refusal->said, strlen(refusal->said));
 }
 
-/* A written text that is no command of this file. */
+/* Explains that the written text is not a command that this file accepts, and says what to write instead. */
 static void write_explain(const struct refusal *refusal, struct text *text)
 {
 	text_put(text, "'");

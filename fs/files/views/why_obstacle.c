@@ -7,7 +7,7 @@
 #include "core/base/explain.h"
 #include "core/rules/freeze.h"
 
-/* " (the migration)"; nothing without a reason. */
+/* Writes a reason in parentheses, as in " (the migration)", or nothing if it is empty. */
 static void given_write(const char *reason, struct text *text)
 {
 	if (!*reason)
@@ -34,7 +34,7 @@ bool why_party_write(const struct obstacle *found, struct text *text)
 	return true;
 }
 
-/* "2026-12-18 05:12:30 UTC" */
+/* Writes a time in the form "2026-12-18 05:12:30 UTC". */
 static void time_write(int64_t wall_ms, struct text *text)
 {
 	const time_t seconds = (time_t)(wall_ms / 1000);

@@ -59,7 +59,7 @@ static void file_write(const struct refusal *refusal, struct text *text)
 	}
 }
 
-/* Explains a refusal in declared/. Returns false if its error needs no words of its own. */
+/* Explains a refusal in declared/. Returns false if there is no special explanation for it. */
 static bool declared_write(const struct refusal *refusal, struct text *text)
 {
 	const char *name = strchr(refusal->name, '/') + 1;
