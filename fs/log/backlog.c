@@ -5,7 +5,8 @@
 #include <sys/mman.h>
 #include <sys/param.h>
 
-/* Memory is freed in blocks of this size. One or two stay after they are written, for readers near the end. */
+/* The ring's memory is freed in blocks of this size. The newest one or two blocks stay after they are written to the
+ * disk, for readers near the end of the log. */
 #define BLOCK (128 << 10)
 
 /* Frees the whole pages in a part of the ring. */
@@ -29,7 +30,8 @@ void backlog_reset(struct backlog *backlog, uint64_t offset)
 	backlog->end = offset;
 }
 
-/* Notes a gap at the end, in the place of the oldest one. Returns false if that one is not written yet. */
+/* Records that lines are missing at the backlog's end, by overwriting the oldest entry of `seams`. Returns false if the
+ * line after that oldest gap is not on the disk yet. */
 static bool seam_add(struct backlog *backlog)
 {
 	uint64_t *oldest = backlog->seams.at;

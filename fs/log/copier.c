@@ -12,7 +12,8 @@
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
 
-#define PACE_NS 20000000       /* between two jobs that write lines, and two looks at a job */
+/* The time between two jobs that write lines, and between two checks whether a job has ended. */
+#define PACE_NS 20000000
 #define RETRY_NS 1000000000    /* between two jobs after a failure */
 #define STALL_NS 2000000000ULL /* a job that takes longer is reported */
 #define CHECK_NS 5000000000ULL /* between two checks of the file "cluster" */
@@ -31,7 +32,8 @@ static void disk_lend(struct journal *journal, void (*job)(void *), void *contex
 	worker_start(&copier->worker, job, context);
 }
 
-/* Takes the result of the last job that wrote lines. */
+/* Handles the result of the last job that wrote lines: advances the backlog, and reports a new error or that the disk
+ * responds again. */
 static void lines_account(struct journal *journal)
 {
 	struct copier *copier = journal->copier;
@@ -48,7 +50,8 @@ static void lines_account(struct journal *journal)
 	journal->write_err = err;
 }
 
-/* Takes the disk back if its job ends by then. Returns false if it stays lent. */
+/* Waits until `until_ns` at most for the worker's job to end, and then takes journal::disk back. Returns false if the
+ * worker still has the disk. */
 static bool disk_take(struct journal *journal, uint64_t until_ns)
 {
 	struct copier *copier = journal->copier;
@@ -62,7 +65,8 @@ static bool disk_take(struct journal *journal, uint64_t until_ns)
 	return !copier->lent;
 }
 
-/* The patience limits both the wait for one job and all waits between two turns of the cluster. */
+/* Waits for the worker within two limits, each of copier::patience_ns: on the time since its job began, and on the sum
+ * of all waits since the last journal_copy_run(). */
 bool copier_reclaim(struct journal *journal)
 {
 	struct copier *copier = journal->copier;
@@ -89,7 +93,7 @@ static bool is_behind(const struct copier *copier)
 	return copier->unsaved || copier->backlog->written < copier->backlog->end;
 }
 
-/* Has the idle worker write all that the disk lacks. */
+/* Starts a job that writes all that the disk lacks. The worker must be idle. */
 static void job_start(struct journal *journal)
 {
 	struct copier *copier = journal->copier;
@@ -151,21 +155,21 @@ void journal_copy_run(struct journal *journal, uint64_t now_ns)
 	struct copier *copier = journal->copier;
 
 	copier->waited_ns = 0;
-	/* A full disk may have refused the last change of the file "cluster", or somebody may have removed it. Without that
-	 * file, the next mount would take the log for that of a single host. */
+	/* Save the file "cluster" again from time to time: a full disk may have refused its last change, or somebody
+	 * may have removed it. Without that file, the next mount would take the log for that of a single host. */
 	if (now_ns >= copier->check_ns && !journal->ending) {
 		copier->unsaved |= copier->member.cluster != 0;
 		copier->check_ns = now_ns + CHECK_NS;
 	}
 	if (!disk_take(journal, 0) && !copier->stalled && now_ns > copier->lent_ns + STALL_NS) {
 		copier->stalled = true;
-		journal->sealed += copier->awaited; /* some readers give up now */
+		journal->sealed += copier->awaited; /* wakes readers, of which some give up */
 		message(LOG_WARNING,
 			"the disk of %s does not respond; "
 			"locks still work, and this host keeps its audit in memory meanwhile; check that disk",
 			journal->disk.path);
 	}
-	if (!copier->lent && copier->awaited) { /* the readers try again */
+	if (!copier->lent && copier->awaited) { /* wake the readers, so that they try again */
 		copier->awaited = false;
 		journal->sealed++;
 	}
@@ -190,7 +194,8 @@ static void errand_run(void *context)
 	copier->result_errno = errno;
 }
 
-/* Gives the worker an errand with a buffer of its own, since the caller may not wait for the end. Returns false with errno set. */
+/* Starts an errand in the worker thread. The errand uses the copier's buffer, since the caller may stop waiting before
+ * it ends. Returns false, with errno set, if there is no memory. */
 static bool errand_start(struct journal *journal, const struct errand *errand)
 {
 	struct copier *copier = journal->copier;
@@ -248,7 +253,7 @@ bool copier_open(struct journal *journal, struct backlog *backlog, uint64_t pati
 		.backlog = backlog,
 		.from = backlog->end,
 		.err = journal->write_err};
-	journal->write_err = 0; /* so that it is reported */
+	journal->write_err = 0; /* so that lines_account() reports the error as new */
 	journal->copier = copier;
 	return true;
 }
@@ -256,7 +261,7 @@ bool copier_open(struct journal *journal, struct backlog *backlog, uint64_t pati
 void copier_close(struct journal *journal)
 {
 	copier_await(journal);
-	/* A full disk may have room by now. */
+	/* If saving the file "cluster" has failed, try once more, since a full disk may have room by now. */
 	journal->copier->unsaved |= journal->copier->job.member_err != 0;
 	journal_copy_flush(journal, true);
 	worker_finish(&journal->copier->worker);

@@ -13,12 +13,13 @@
 
 #define GRANT ",\"event\":\"acquire\""
 #define TOKEN ",\"token\":"
-#define TOKEN_FILES 8      /* are searched for a grant, so that a start stays quick */
-#define LOOK_NS 1000000000 /* between two looks at the directory */
+/* The most log files that are searched for the last grant, so that startup stays quick. */
+#define TOKEN_FILES 8
+#define LOOK_NS 1000000000 /* between two checks that the log's newest file is still there */
 #define CHUNK (64 << 10)   /* the most bytes of one write */
-#define CHUNKS 32          /* the history to keep is written in at least so many */
+#define CHUNKS 32          /* lines are written in chunks of at most disk::keep / CHUNKS */
 
-/* Checks the lines of a file. Returns the bytes up to the first invalid one. */
+/* Checks the hash chain of the lines in `data`. Returns the number of bytes before the first invalid line. */
 static size_t lines_check(struct chain *chain, const char *data, size_t len)
 {
 	const char *at = data, *end;
@@ -75,7 +76,8 @@ static uint64_t token_last(const struct disk *disk)
 	return token;
 }
 
-/* A gap begins a new file, so that readers are told what they have missed. Returns 0 or an errno. */
+/* Appends lines to the log, in a new file if necessary. `gap` is true if lines are missing before them. They then
+ * always begin a new file, so that readers are told what they have missed. Returns 0 or an errno. */
 static int copy_write(struct disk *disk, const char *lines, size_t len, bool gap)
 {
 	int err = disk_settle(disk, false);
@@ -170,8 +172,8 @@ static bool end_check(struct journal *journal)
 	return true;
 }
 
-/* Copies the job's next lines, up to a gap. Returns their length. It takes no more than the reserve's margin, since a
- * full disk may have no file that holds more. */
+/* Copies the job's next lines into `data`, up to the next gap, and returns their length. Except for a single long line,
+ * it takes no more than the reserve's margin, since a full disk may have no file with more room. */
 static size_t chunk_read(const struct copy_job *job, char data[CHUNK])
 {
 	const uint64_t to = MIN(job->to, seams_next(&job->seams, job->from + 1));
@@ -186,7 +188,8 @@ static size_t chunk_read(const struct copy_job *job, char data[CHUNK])
 	return end ? (size_t)(end - data) + 1 : len;
 }
 
-/* The job is repeated every few seconds, so each error is reported only once. */
+/* Writes the file "cluster". This is repeated every few seconds, so an error is reported only if it differs from the
+ * last result. */
 static void member_store(struct copy_job *job)
 {
 	const int err = member_write(job->disk->dir, &job->member);
@@ -213,7 +216,8 @@ void copy_job_run(void *context)
 		job->from = job->to;
 		return;
 	}
-	/* The log must not return to an emptied directory without the file "cluster". */
+	/* If the log has vanished from its directory, write the file "cluster" again too. Without that file, the new
+	 * log would be taken for that of a single host. */
 	job->saves |= disk->state == DISK_GONE && job->member.cluster != 0;
 	while (job->from < job->to) {
 		const size_t len = chunk_read(job, data);
@@ -227,8 +231,9 @@ void copy_job_run(void *context)
 		member_store(job);
 }
 
-/* Writes the lines that the previous server left. Returns false if there are none. A release without a backlog may have served
- * since, so the first of them is checked against the disk's last line. */
+/* Writes the lines that the previous server left in the backlog to the disk. Returns false if there are no valid ones.
+ * An older release without a backlog may have run since, so they begin a new file unless they continue the disk's last
+ * line. */
 static bool backlog_recover(struct journal *journal, const struct backlog *backlog)
 {
 	struct copy_job job = {.disk = &journal->disk,

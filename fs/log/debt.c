@@ -12,7 +12,8 @@ static bool debt_is_current(const struct journal *journal)
 	return after->seq == head->seq && strncmp(after->h, head->h, CHAIN_HEX) == 0;
 }
 
-/* The end of a lease is left out, since its request fails. Without room or memory a hold comes back after a crash, and
+/* Saves a record about a hold in the carry. The end of a lease is left out, since the request to end it fails while the
+ * log cannot be written. If there is no room or memory for the record, an ended hold comes back after a crash, and
  * lasts until its file is closed. */
 void journal_debt_add(struct journal *journal, const struct record *record)
 {
@@ -48,7 +49,7 @@ void journal_debt_take(struct journal *journal, struct debt *debt)
 		return;
 	struct scan scan = {.at = debt->lines, .end = debt->lines + debt->len};
 
-	journal->debt = NULL; /* it has them already */
+	journal->debt = NULL; /* so that journal_owe() does not save these lines again */
 	while (scan.at < scan.end) {
 		record_init(&record, RECORD_KINDS, 0);
 		if (record_read(&scan, &record, NULL, NULL) != OK || record.kind == RECORD_KINDS)

@@ -75,9 +75,10 @@ void journal_close(struct journal *journal)
 	*journal = (struct journal){0};
 }
 
-/* Older programs must be able to read all of a file of an older format, so that is one reason for a new file. Another is
- * that readers may have read on in what was set aside: no offset is used again. In another boot, whose clocks the state
- * does not know yet, it has to wait. */
+/* Besides a missing log, there are two reasons to begin a new file. The last file may have an older format, and older
+ * programs must be able to read all of it. Or readers may have read into an end that was since quarantined, and no
+ * offset may be used twice. After a reboot the new file has to wait, since the state does not know the new boot's
+ * clocks yet. */
 int journal_begin(struct journal *journal, bool again, bool same_boot)
 {
 	struct disk *disk = &journal->disk;

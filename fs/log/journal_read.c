@@ -10,14 +10,15 @@ static bool is_lent(const struct journal *journal)
 	return journal->copier && journal->copier->lent;
 }
 
-/* Returns the offset from which the backlog serves readers. */
+/* Returns the first log offset that is read from the backlog instead of the disk, or UINT64_MAX on a single host. */
 static uint64_t memory_first(const struct journal *journal)
 {
 	return journal->copier ? MAX(journal->copier->backlog->kept, journal_first(journal))
 			       : UINT64_MAX;
 }
 
-/* Returns true if the log at this offset is on the disk alone, and the disk is at hand. */
+/* Returns true if the log at this offset must be read from the disk, and the server may use the disk now. In a cluster
+ * this may wait briefly for the worker. */
 static bool disk_serves(struct journal *journal, uint64_t offset)
 {
 	return !journal->copier || (offset < memory_first(journal) && copier_reclaim(journal));

@@ -24,7 +24,8 @@
 #define FLOOR "floor"
 #define FOLDER "single-host." /* the time follows */
 
-/* Sets `floor` to 0 if there is no such file. Returns false after a message if it cannot be read. */
+/* Reads the file "floor" into `floor`, which is 0 if there is no such file. Returns false after a message if the file
+ * cannot be read. */
 static bool floor_read(int dir, const char *state, uint64_t *floor)
 {
 	char text[32];
@@ -38,7 +39,7 @@ static bool floor_read(int dir, const char *state, uint64_t *floor)
 	return true;
 }
 
-/* Returns 0 or an errno. */
+/* Writes and syncs the file "floor". Returns 0 or an errno. */
 static int floor_write(int dir, uint64_t floor)
 {
 	char text[32];
@@ -57,7 +58,8 @@ static int entry_move(int from, int to, const char *name)
 	return renameat(from, name, to, name) == 0 || errno == ENOENT ? 0 : errno;
 }
 
-/* The newest segment has the whole state, so it moves last. Returns 0 or an errno. */
+/* Moves the log and the files that belong to it from one directory to another. The newest segment has the whole state,
+ * so it moves last. Returns 0 or an errno. */
 static int log_move(int from, int to)
 {
 	static const char *const others[] = {NOTE_END, NOTE_TOKENS, "lost", "key", "contents"};
@@ -91,7 +93,8 @@ static bool is_member(int dir)
 	return member_read(dir, &(struct member){0}) != ENOENT;
 }
 
-/* Returns false after a message if the log has anything that the cluster would lack. */
+/* Returns true if the single host's log has no holds, freezes, cooldowns, files or watches, which joining the cluster
+ * would lose. Returns false after a message if it has some or cannot be read. */
 static bool log_is_idle(int dir, const char *state, const char *cluster, uint64_t *token)
 {
 	struct totals live;
@@ -116,7 +119,8 @@ static bool log_is_idle(int dir, const char *state, const char *cluster, uint64_
 	return false;
 }
 
-/* Returns false after a message. */
+/* Raises the file "floor" to at least `token`, and moves the log into a new folder single-host.TIME. Returns false
+ * after a message if that fails. */
 static bool log_retire(struct retirement *retirement, int dir, const char *state, uint64_t token)
 {
 	int folder = -1, err;
@@ -166,7 +170,7 @@ void retirement_finish(const struct retirement *retirement, const char *state)
 	file_close(&dir);
 }
 
-/* Writes the name of the newest retired log, or "". */
+/* Stores the name of the newest folder single-host.TIME in `folder`, or "" if there is none. */
 static void folder_find(const char *state, char folder[RETIREMENT_FOLDER])
 {
 	DIR *dir = opendir(state);
@@ -192,7 +196,8 @@ struct join_origin retirement_origin(const char *state)
 	return origin;
 }
 
-/* The file "cluster" goes last, because without it the copy would pass for a single host's log. Returns false if it stays. */
+/* Deletes the copy of the cluster's log, and then the file "cluster". That file goes last, because without it the copy
+ * would be taken for a single host's log. Returns false on failure. */
 static bool membership_remove(int dir)
 {
 	struct segment *segments = NULL;
@@ -208,7 +213,8 @@ static bool membership_remove(int dir)
 	return ok && fsync(dir) == 0 && member_remove(dir) == 0;
 }
 
-/* A directory without a log needs no space set aside, and an empty one can be removed. */
+/* Deletes the reserve files. A state directory without a log needs no space set aside, and can only be removed once it
+ * is empty. */
 static void reserve_remove(const char *state)
 {
 	DIR *dir = opendir(state);

@@ -22,8 +22,8 @@ int disk_settle(struct disk *disk, bool wait)
 	return 0;
 }
 
-/* Syncs the last file. If its last sync failed, the next may succeed without having written everything, so there is no
- * next. Returns 0 or an errno. */
+/* Syncs the log's last file. Returns 0 or an errno. After a failed sync it returns EIO without trying, since a second
+ * sync may succeed without having written everything. */
 static int last_sync(const struct disk *disk)
 {
 	if (disk->fd < 0 || disk->state == DISK_DOUBTED)

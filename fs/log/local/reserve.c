@@ -14,9 +14,9 @@
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
 
-#define MARGIN_MOST (128 << 10) /* some hundred lines */
+#define MARGIN_MOST (128 << 10) /* a few hundred log lines */
 #define MARGIN_LEAST (2 << 10)
-#define FREE_MOST (16 << 20)   /* that the log leaves to files and to other programs */
+#define FREE_MOST (16 << 20)   /* the most free space that the log leaves to others */
 #define TELL_NS 60000000000ULL /* between two warnings */
 
 /* The number of empty files that long_names_make() creates, and the length of each name. A single name of 255 bytes would break
@@ -24,7 +24,7 @@
 #define LONG_NAMES 3
 #define LONG_NAME 88
 
-/* Two, so that the log can alternate between them if it has no history. */
+/* There are two reserve files, so that the log can alternate between them if it has no older file to reuse. */
 static const char *const names[] = {"reserve.1", "reserve.2"};
 
 static uint64_t least(uint64_t a, uint64_t b)
@@ -43,7 +43,7 @@ void reserve_init(struct disk *disk)
 	disk->reserve.room = disk->reserve.each = 0;
 }
 
-/* Returns true if the disk would be low after the log took `more` bytes. */
+/* Returns true if the disk would be low on space after the log took `more` bytes. */
 static bool is_low_after(const struct disk *disk, uint64_t more)
 {
 	struct statvfs fs;
@@ -58,8 +58,9 @@ bool reserve_disk_is_low(const struct disk *disk)
 	return is_low_after(disk, 0);
 }
 
-/* Allocates a range. Returns 0, an errno that means a full disk, or EOPNOTSUPP if the file system lacks this mode. A write
- * reports other errors. On a full disk XFS refuses even a range that is allocated, so callers leave that part out. */
+/* Allocates a range of a file with fallocate(2). Returns 0, an errno that means a full disk, or EOPNOTSUPP if the file
+ * system lacks this mode. Other errors are left for a later write to report. On a full disk XFS refuses even a range
+ * that is already allocated, so callers leave that part out. */
 static int range_allocate(int fd, int mode, uint64_t from, uint64_t to)
 {
 	if (from >= to || fallocate(fd, mode, (off_t)from, (off_t)(to - from)) == 0)
@@ -76,8 +77,8 @@ static bool range_write(int fd, uint64_t from, uint64_t to)
 	return false;
 }
 
-/* Creates a reserve file, or extends it to `size`. Without fallocate(2) it writes the file, unless that leaves the disk low.
- * Returns as range_allocate() does. */
+/* Creates a reserve file, or extends it to `size`. Without fallocate(2) it writes padding instead, unless that would
+ * leave the disk low on space. Returns as range_allocate() does. */
 static int file_extend(const struct disk *disk, const char *name, uint64_t size)
 {
 	int fd = file_open(disk->dir, name, O_RDWR | O_CREAT), err = 0;
@@ -125,7 +126,8 @@ static int files_extend(struct disk *disk, uint64_t each)
 	return 0;
 }
 
-/* The state grows by less than the lines that change it. So a file as long as this one holds the next checkpoint. */
+/* Makes the reserve files longer than the log file `fd` may get. They can then hold the next checkpoint, because the
+ * state grows by fewer bytes than the lines that change it. */
 int reserve_extend(struct disk *disk, int fd, uint64_t size, uint64_t checkpoint, uint64_t *room)
 {
 	const uint64_t margin = disk->reserve.margin;
@@ -136,7 +138,8 @@ int reserve_extend(struct disk *disk, int fd, uint64_t size, uint64_t checkpoint
 		err = range_allocate(fd, FALLOC_FL_KEEP_SIZE, *room > size ? *room : size, wanted);
 	if (no_space(err))
 		return err;
-	/* Here only a reused file has a margin, so the log stays in such files until the disk has room again. */
+	/* This file system cannot allocate past the end of a file, so only a reused file has a margin. Report a full
+	 * disk, so that the log stays in reused files until the disk has room again. */
 	if (err == EOPNOTSUPP && disk->count && disk_last(disk)->length &&
 		reserve_disk_is_low(disk))
 		return ENOSPC;
@@ -155,7 +158,8 @@ int reserve_renew(struct disk *disk)
 		disk, disk->fd, last->size, least(last->checkpoint, last->size), &reserve->room);
 }
 
-/* The last file may be a short one. The log can do without it if it has two long ones to alternate between. */
+/* Returns true if the last file is not a reused one, or is long enough for a larger checkpoint. A short last file does
+ * no harm if the log has two long files to alternate between. */
 bool reserve_fits_more(const struct disk *disk)
 {
 	const struct segment *last = disk->count ? disk_last(disk) : NULL;
@@ -184,7 +188,8 @@ void reserve_report(struct disk *disk, uint64_t dropped)
 		disk->path);
 }
 
-/* The last file must be safe before it stands for the oldest, and the old name must be gone before its bytes change. */
+/* Syncs the log first, because a newer file must be safe from a crash before the oldest is given up. Syncs the
+ * directory last, because the old name must be gone before the file is overwritten. */
 int reserve_take_oldest(struct disk *disk, const char *name)
 {
 	char old[SEGMENT_NAME];
@@ -208,7 +213,7 @@ int reserve_take_oldest(struct disk *disk, const char *name)
 
 bool reserve_adopt(struct disk *disk, const struct segment *segment)
 {
-	const uint64_t need = 4 * disk->reserve.margin; /* no reserve file is made shorter */
+	const uint64_t need = 4 * disk->reserve.margin; /* reserve_extend() asks for no less */
 	char old[SEGMENT_NAME];
 
 	if (segment_length(segment) < need)
@@ -244,8 +249,8 @@ static int candidate_open(int dir, const char *name, int flags, uint64_t need, u
 	return fd;
 }
 
-/* Makes a reserve file of the oldest file, or deletes it if it is too short. The file before the last is never deleted,
- * since it may hold the state once that has shrunk. Returns 0 or an errno. */
+/* Turns the log's oldest file into a reserve file of `need` bytes, or deletes it if it cannot be used. The file before
+ * the last is never deleted, since it may be long enough once the state has shrunk. Returns 0 or an errno. */
 static int history_take(struct disk *disk, uint64_t need)
 {
 	char name[SEGMENT_NAME];
@@ -261,7 +266,8 @@ static int history_take(struct disk *disk, uint64_t need)
 	return reserve_take_oldest(disk, names[0]);
 }
 
-/* Opens a reserve file of `need` bytes, at the cost of history if there is none. Returns -1 with errno set. */
+/* Opens a reserve file with `need` bytes allocated, and gives up the log's oldest files if that is necessary. Returns
+ * its descriptor, or -1 with errno set. */
 static int reserve_open(struct disk *disk, uint64_t need, const char **name, uint64_t *length)
 {
 	int fd;
@@ -289,7 +295,7 @@ int reserve_reuse(
 		err = errno;
 	if (err == 0)
 		return fd;
-	if (no_space(err)) /* copy-on-write: only free blocks help */
+	if (no_space(err)) /* a copy-on-write file system needs free blocks, so free these */
 		unlinkat(disk->dir, *name, 0);
 	file_close(&fd);
 	errno = err;

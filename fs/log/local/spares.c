@@ -9,7 +9,9 @@
 #include "fs/store/state_file.h"
 #include "fs/system/thread.h"
 
-#define KEEP_LEAST (4 << 20) /* a small log may grow by several times its size while it is read */
+/* The limit on the size of spares treats a smaller `keep` as this much, since a small log may grow by several times its
+ * size while it is read. */
+#define KEEP_LEAST (4 << 20)
 
 struct spare {
 	uint64_t start, end;
