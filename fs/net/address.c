@@ -14,7 +14,7 @@
 #define DIGITS "0123456789"
 #define NAME_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ-_." DIGITS
 
-/* Shared with a thread. Its last user frees it. */
+/* A DNS lookup, shared with the thread that runs it. Whichever side releases it last frees it. */
 struct lookup {
 	struct address address;
 	atomic_int users;
@@ -37,7 +37,7 @@ static void resolve(struct address *address, int flags)
 	freeaddrinfo(found);
 }
 
-/* Parses what follows the host. */
+/* Parses what follows the host: an optional ":PORT" and an optional "/". Returns false if it is malformed. */
 static bool port_parse(struct address *address, const char *text)
 {
 	unsigned long port = DEFAULT_PORT;
@@ -90,7 +90,8 @@ static void *lookup_run(void *argument)
 	return NULL;
 }
 
-/* The thread blocks all signals, because the server reads them from a descriptor. */
+/* Starts a DNS lookup in a new thread, or returns NULL. The thread blocks all signals, because the server reads them
+ * from a descriptor. */
 static struct lookup *lookup_begin(const struct address *address)
 {
 	struct lookup *lookup = malloc(sizeof(*lookup));
@@ -126,7 +127,8 @@ static bool targets_include(const struct targets *all, const struct targets *som
 	return true;
 }
 
-/* DNS rotates its answers. The old order stays, so that a walk through the list meets each address. */
+/* Takes the result of a finished lookup, and returns true if the set of IP addresses has changed. DNS rotates its
+ * answers, so an unchanged set keeps its old order. Trying the addresses in turn then reaches each of them. */
 static bool lookup_collect(struct address *address)
 {
 	const struct targets *found = &address->lookup->address.targets;

@@ -9,7 +9,8 @@
 #include "member.h"
 
 #define TIMER_TAG (RENEWAL_TAG + CLIENT_MEMBERS)
-#define VOTE_NS (1000 * MS) /* without a majority, calls wait so long for the other members */
+/* How long a new client waits for the other servers' votes while no etcd cluster id has a majority. See identity.c. */
+#define VOTE_NS (1000 * MS)
 
 void client_wake(struct client *client, uint64_t time_ns)
 {
@@ -30,7 +31,8 @@ uint64_t client_jitter(uint64_t span_ns)
 	return span_ns - span_ns / 2048 * (clock_mono() % 1021);
 }
 
-/* A timer that will fire too early is left alone, which saves a system call for most calls. Setting it also clears it. */
+/* Sets the timer to client::wake_ns. A timer that will fire earlier is left alone, which saves a system call for most
+ * calls. Setting the timer also clears a past expiry. */
 static void timer_arm(struct client *client)
 {
 	const uint64_t time_ns = client->wake_ns;
@@ -146,14 +148,15 @@ void client_destroy(struct client *client)
 	free(client);
 }
 
-/* Without memory the call is lost, as etcd.h allows. */
+/* If there is no memory, the call is dropped without a reply, as etcd.h allows. */
 void client_call(struct client *client, const struct etcd_call *request)
 {
 	struct etcd_member *member = &client->members[request->member];
 	bool work = false;
 	struct pending_call *call;
 
-	/* A run keeps its time. Otherwise a slow receiver would make members look silent whose answers are unread. */
+	/* Do not advance the time during client_run(). Otherwise a slow receiver would make servers look silent whose
+	 * answers are only unread. */
 	if (!client->running)
 		client->now_ns = clock_mono();
 	for (unsigned i = 0; i < client->count; i++)

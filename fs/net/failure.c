@@ -11,7 +11,8 @@ const struct failure failure_leaderless = {ETCD_UNAVAILABLE,
 const struct failure failure_late = {
 	ETCD_UNAVAILABLE, "the call timed out; check etcd's quorum, disks and load"};
 
-/* A cancelled watch has a message but no status code, so errors are recognized by their words. */
+/* The known errors of etcd. They are recognized by words in the message, because a cancelled watch has a message but no
+ * status code. */
 static const struct {
 	const char *words;
 	enum etcd_result result;
@@ -32,7 +33,7 @@ static const struct {
 		"permission denied; mount with a user= whose role may read and write the prefix lokt/"},
 };
 
-/* The words of etcd, of gRPC in etcd or in its proxy, and of HTTP proxies. */
+/* The phrases with which etcd, gRPC in etcd or in its proxy, and HTTP proxies reject a request that is too large. */
 static const char *const too_large[] = {"request is too large", "larger than max",
 	"message too large", "exceeds maximum size", "HTTP status 413", "payload too large",
 	"entity too large", "content too large"};
@@ -59,7 +60,7 @@ bool failure_local(struct failure *failure, int error)
 
 void failure_from_etcd(struct failure *failure, enum etcd_kind kind, const char *message)
 {
-	/* Compaction needs root since 3.4.42, 3.5.28 and 3.6.9. */
+	/* Since etcd 3.4.42, 3.5.28 and 3.6.9, only the role root may compact. */
 	if (kind == ETCD_COMPACT && strstr(message, "permission denied")) {
 		failure_set(failure, ETCD_REFUSED,
 			"this version lets only root compact, so it may fill up; "

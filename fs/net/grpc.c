@@ -6,10 +6,11 @@
 #include <stdio.h>
 
 #define PREFIX_BYTES 5 /* before a message: a flag for compression, and the length */
-/* A reply waits behind at most so many bytes of other replies. They take 0.4 s at 10 Mbit/s. */
+/* The HTTP/2 flow-control window. A reply waits behind at most this many bytes of other replies, which take 0.4 s at 10
+ * Mbit/s. */
 #define WINDOW_BYTES (512 << 10)
-#define RESPONSE_BYTES (256 << 20) /* at most */
-#define SEND_BYTES (1 << 17)       /* are collected for one system call */
+#define RESPONSE_BYTES (256 << 20) /* the limit on the buffered responses of one call */
+#define SEND_BYTES (1 << 17)       /* how much is collected for one system call */
 
 static struct rpc *rpc_find(struct grpc *grpc, int32_t id)
 {
@@ -79,7 +80,7 @@ static int on_data(nghttp2_session *session, uint8_t flags, int32_t id, const ui
 	return 0;
 }
 
-/* libnghttp2 terminates names and values. */
+/* Stores a call's status or error message from a response header. libnghttp2 ends `name` and `value` with a NUL. */
 static int on_header(nghttp2_session *session, const nghttp2_frame *frame, const uint8_t *name,
 	size_t name_len, const uint8_t *value, size_t len, uint8_t flags, void *grpc)
 {
@@ -204,7 +205,8 @@ void grpc_send(struct grpc *grpc)
 		protocol_fail(grpc, len < 0 ? (int)len : NGHTTP2_ERR_PROTO);
 }
 
-/* etcd hangs up on a client that sends PING more often than every 5 s. Empty SETTINGS have no such limit. */
+/* Probes with an empty SETTINGS frame instead of PING, because etcd hangs up on a client that sends PING more often
+ * than every 5 s. */
 void grpc_probe(struct grpc *grpc)
 {
 	const int error = nghttp2_submit_settings(grpc->session, 0, NULL, 0);

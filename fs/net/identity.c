@@ -32,7 +32,8 @@ static struct vote *vote_of(const struct etcd_member *member)
 	return &client->identity.votes[addresses_vote(client) ? member->target : member->index];
 }
 
-/* Returns true if an earlier etcd= is the same member. */
+/* Returns true if the server with the index `at` was already given by an earlier etcd= option, perhaps under another
+ * name. */
 static bool is_repeated(const struct client *client, unsigned at)
 {
 	const struct vote *votes = client->identity.votes;
@@ -83,9 +84,11 @@ static bool all_are_tried(const struct client *client)
 	return true;
 }
 
-/* A name may have IP addresses where nothing ever listens, so only those that have answered count.
- * Without a majority, a host that has none to remember takes the only etcd that it hears. A new host needs half of the votes
- * for that, since a stranger may have a copy of the cluster. */
+/* Counts the votes, and chooses the etcd cluster that has a majority. If the IP addresses of one name vote, only those
+ * that have answered count, since nothing may ever listen at the others.
+ *
+ * A host that has never seen a majority also accepts an etcd cluster if no other has a vote. A new host needs half of
+ * the votes for that, since a wrong etcd may have a copy of the cluster's data. */
 static void identity_decide(struct client *client)
 {
 	struct identity *identity = &client->identity;
@@ -180,7 +183,8 @@ bool identity_needs_next_address(const struct etcd_member *member)
 		member->peer.asked && !identity_admits(member);
 }
 
-/* One name has one connection, so its other addresses are unknown. */
+/* Returns true if a server of the chosen etcd cluster may still answer. That is always so if only one name is
+ * configured: it has a single connection, so the state of its other IP addresses is unknown. */
 static bool chosen_may_answer(const struct client *client)
 {
 	for (unsigned i = 0; i < client->count; i++)

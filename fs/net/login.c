@@ -13,19 +13,22 @@
 #include "member.h"
 
 #define RETRY_NS (100 * MS)
-#define REFUSED_NS (2000 * MS) /* at least, after a wrong password */
+#define REFUSED_NS (2000 * MS) /* the shortest wait after a wrong password */
 #define COSTLY_NS (250 * MS)   /* a quicker failure has not strained etcd */
-#define BACKOFF_NS (250 * MS)  /* doubles with each setback */
+#define BACKOFF_NS (250 * MS)  /* doubles with each slow or refused login */
 #define BACKOFF_STEPS 5
-#define USE_NS (60000 * MS)  /* by default etcd drops a token that is unused for 5 minutes */
-#define FRESH_NS (1000 * MS) /* no token expires sooner */
-#define LOGIN_NS (3000 * MS) /* for the first attempt: etcd may lose it, and all calls wait */
+/* How often an idle token is used. By default etcd drops a token that is unused for 5 minutes. */
+#define USE_NS (60000 * MS)
+#define FRESH_NS (1000 * MS) /* a token younger than this cannot have expired */
+/* The timeout of a first login. It is short because etcd may lose the request, and all calls wait for it. */
+#define LOGIN_NS (3000 * MS)
 
 struct account {
 	char name[256], password[1024];
 };
 
-/* The password is the file's first line. */
+/* Reads the password from the first line of `file`. Returns false, and fills in `failure`, if that line is empty or
+ * cannot be read. */
 static bool password_read(const char *file, struct account *account, struct failure *failure)
 {
 	const int fd = open(file, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
@@ -93,7 +96,7 @@ void login_reset(struct etcd_member *member)
 	member->login.due_ns = 0;
 }
 
-/* Plans the next attempt after one that has failed or was abandoned. */
+/* Schedules the next login after one that has failed or was abandoned. Backs off if that login was refused or slow. */
 static void login_postpone(struct etcd_member *member, bool refused)
 {
 	const uint64_t now_ns = member->client->now_ns;
@@ -117,7 +120,8 @@ void login_disconnect(struct etcd_member *member)
 		member->login.failure.result = ETCD_OK;
 }
 
-/* A restore begins a new log. etcd holds each call until its log has reached the token's index, and only then rejects it. */
+/* Replaces a token from before a restore of etcd, which begins a new Raft log. etcd would delay each call until its log
+ * has reached the token's index, and only then reject the token. */
 void login_verify(struct etcd_member *member, const struct pending_call *call, uint64_t raft_index)
 {
 	if (member->login.token && call->login == member->login.count &&
@@ -148,7 +152,8 @@ static void login_begin(struct etcd_member *member)
 	member->login.started_ns = client->now_ns;
 }
 
-/* A spare member gets only calls for its status, and most versions of etcd do not look at their token. */
+/* Queues a read of a key, only to keep the login token from expiring. A server that is not in use gets only status
+ * calls, and most versions of etcd do not look at their token. */
 static void token_use(struct etcd_member *member)
 {
 	struct pending_call *call =
@@ -191,8 +196,8 @@ void login_receive(struct etcd_member *member, struct pb message)
 		member->login.state = LOGIN_NEEDED;
 }
 
-/* etcd may have the password with those bytes or without them, so a refusal changes to the other spelling. Returns true if that is
- * the trimmed one, which is then tried at once. */
+/* After a refused login, switches between the password as it was given and the result of password_trim(), since etcd
+ * may have either. Returns true if it has switched to the trimmed password, which is then tried at once. */
 static bool spelling_change(struct etcd_member *member)
 {
 	struct account account;
@@ -204,7 +209,8 @@ static bool spelling_change(struct etcd_member *member)
 	return member->login.trims;
 }
 
-/* Hosts may get their password before etcd begins to require it. */
+/* Schedules another attempt after a failed login. If etcd has no authentication enabled, the login counts as a success,
+ * since hosts may get their password before etcd begins to require it. */
 void login_fail(
 	struct etcd_member *member, const struct pending_call *call, const struct failure *failure)
 {
@@ -225,7 +231,9 @@ void login_fail(
 	client_wake(member->client, member->client->now_ns);
 }
 
-/* etcd 3.4 denies permission to a watch with an expired token. Without a token etcd takes the certificate's name as the user. */
+/* Returns true if the call's error means that a new login is needed. "permission denied" can mean that in two cases:
+ * etcd 3.4 says it to a watch with an expired token, and for a call without a token etcd takes the certificate's name
+ * as the user. */
 static bool token_is_stale(const struct etcd_member *member, const struct pending_call *call)
 {
 	const char *error = call->rpc.error;

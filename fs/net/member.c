@@ -9,16 +9,21 @@
 
 #include "fs/system/clock.h"
 
-#define QUIET_NS (400 * MS)  /* until a probe */
-#define SILENT_NS (800 * MS) /* for its answer, and for each step of a handshake */
-#define BACKOFF_NS (25 * MS) /* grows by so much with each failure */
+#define QUIET_NS (400 * MS)  /* an idle connection is probed after about this long */
+#define SILENT_NS (800 * MS) /* the timeout of a probe, and of each step of a handshake */
+#define BACKOFF_NS (25 * MS) /* the delay before reconnecting, per failure in a row */
 #define BACKOFF_STEPS 10
-#define PATIENCE_STEPS 2 /* a member that keeps falling silent gets so many times SILENT_NS more */
+/* A server that keeps timing out gets up to this many times SILENT_NS of extra time. */
+#define PATIENCE_STEPS 2
 #define REFUSED_NS (1000 * MS) /* the backoff after a wrong certificate */
 #define LOOKUP_NS (10 * MS)    /* between two checks for the first lookup's result */
-#define MOVE_NS (500 * MS)     /* at each IP address, once all have been useless */
-#define MOVE_STEPS 3           /* that time grows by so many times MOVE_NS */
-#define STALL_NS (1500 * MS)   /* for any answer to a call; grows by so much with each stall */
+/* How long the client stays at each IP address once all have been useless. That time grows by MOVE_NS at most
+ * MOVE_STEPS times. */
+#define MOVE_NS (500 * MS)
+#define MOVE_STEPS 3
+/* The client reconnects if no call is answered for this long. Each such stall adds STALL_NS, at most STALL_STEPS
+ * times. */
+#define STALL_NS (1500 * MS)
 #define STALL_STEPS 5
 
 struct failure member_blame(const struct etcd_member *member, const struct failure *failure)
@@ -30,18 +35,21 @@ struct failure member_blame(const struct etcd_member *member, const struct failu
 	return whole;
 }
 
-/* A busy member gets more time, since a new connection costs it a handshake and a login. Its kernel accepts at once. */
+/* Returns how long to wait for a sign of life. A server that has timed out before gets longer, since it may only be
+ * busy, and a new connection costs it a handshake and a login. The TCP connect gets no extra time, since even a busy
+ * server's kernel accepts at once. */
 static uint64_t patience(const struct etcd_member *member)
 {
 	const struct transport *transport = &member->grpc.transport;
 
-	/* gcc 14.2 turns `1 + (connected ? a / b : 0)` into a product, and divides by zero. */
+	/* Keep this `if`: gcc 14.2 turns `1 + (connected ? a / b : 0)` into a product, and divides by zero. */
 	if (!transport->connected)
 		return SILENT_NS;
 	return SILENT_NS * (1 + member->silences / transport->address.targets.count);
 }
 
-/* Reads the clock again, since the time that the receiver took is not the member's fault. */
+/* Returns the time by which the server must answer. Reads the clock instead of client::now_ns, so that the time spent
+ * in the receiver does not count against the server. */
 static uint64_t answer_deadline(const struct etcd_member *member)
 {
 	return clock_mono() + patience(member);
@@ -60,7 +68,8 @@ void member_await(struct etcd_member *member, uint64_t since_ns)
 	client_wake(member->client, member->client->now_ns + STALL_NS);
 }
 
-/* While one member serves, the others keep their connections. An etcd that commits slowly keeps its longer limit. */
+/* Clears the stall timer of every server, so that all keep their connections while one of them serves calls. Only a
+ * quick commit shortens the stall timeout again, so an etcd that commits slowly keeps the longer one. */
 void member_serve(struct etcd_member *member, const struct pending_call *call)
 {
 	struct client *client = member->client;
@@ -118,8 +127,9 @@ static void connection_reset(struct etcd_member *member, uint64_t delay_ns)
 	member->view.due_ns = 0;
 }
 
-/* A name may have IP addresses where nothing listens. Their errors count only if all addresses fail that way. The same
- * holds for a failed handshake after a move. */
+/* Closes a failed connection, and schedules the next one. A name may have IP addresses where nothing listens, so a
+ * failure to connect marks the server as down only once all addresses have failed. After connection_move(), the same
+ * holds for a failed handshake. */
 static void connection_close(struct etcd_member *member)
 {
 	const struct transport *transport = &member->grpc.transport;
@@ -142,7 +152,9 @@ static void connection_close(struct etcd_member *member)
 	connection_reset(member, delay_ns);
 }
 
-/* A single IP address may be a load balancer. If other members are given, they are tried first, until the calls stall. */
+/* Returns true if the connected server cannot serve calls, and a new connection may reach a better one. Even a single
+ * IP address may be a load balancer. But if other servers are configured, such a connection is kept until the calls
+ * stall, so that those are tried first. */
 static bool peer_is_useless(const struct etcd_member *member)
 {
 	const struct peer *peer = &member->peer;
@@ -153,7 +165,7 @@ static bool peer_is_useless(const struct etcd_member *member)
 		(peer->asked && !peer->cluster && member->client->identity.chosen);
 }
 
-/* Returns true if the member should connect again now, to the next IP address if its name has several. */
+/* Returns true if the client should reconnect now, to the next IP address if the server's name has several. */
 static bool move_is_due(struct etcd_member *member)
 {
 	const unsigned addresses = member->grpc.transport.address.targets.count;
@@ -167,7 +179,8 @@ static bool move_is_due(struct etcd_member *member)
 			client_is_due(member->client, member->moved_ns + stay_ns));
 }
 
-/* A login has its own deadline, since etcd would have to hash the password again. */
+/* Returns true if calls have had no answer for too long. A running login is left to its own deadline, since after a
+ * reconnect etcd would have to hash the password again. */
 static bool calls_have_stalled(struct etcd_member *member)
 {
 	return member->stalled_ns && member->login.state != LOGIN_RUNNING &&
@@ -185,7 +198,7 @@ static void connection_move(struct etcd_member *member, const struct failure *wh
 	connection_reset(member, 0);
 }
 
-/* Gives up a working connection if another one may reach a better member. */
+/* Drops a working connection if a new one may reach a better etcd server. */
 static void connection_review(struct etcd_member *member)
 {
 	static const struct failure left = {ETCD_UNAVAILABLE,
@@ -204,7 +217,7 @@ static void connection_check(struct etcd_member *member)
 {
 	struct client *client = member->client;
 	const struct transport *transport = &member->grpc.transport;
-	/* Rounded, so that one wakeup probes all members. */
+	/* The time of the next probe is rounded, so that one wakeup probes all servers. */
 	const uint64_t probe_ns = (member->heard_ns + QUIET_NS * 3 / 2) / QUIET_NS * QUIET_NS;
 
 	if (member->expected_ns == NEVER && client_is_due(client, probe_ns)) {

@@ -7,10 +7,12 @@
 
 #include "member.h"
 
-#define SOON_MS (30LL * 24 * 3600 * 1000) /* before an expiry; `lokt doctor` warns later */
-#define OFTEN_NS (60000 * MS)             /* between two handshakes from then on */
-#define SELDOM_NS (3600000 * MS)          /* and until then */
-#define RETRY_NS (10000 * MS)             /* after a refusal */
+/* The time between two checks is OFTEN_NS once a certificate expires within SOON_MS, and SELDOM_NS until then. `lokt
+ * doctor` begins to warn later than SOON_MS. */
+#define SOON_MS (30LL * 24 * 3600 * 1000)
+#define OFTEN_NS (60000 * MS)
+#define SELDOM_NS (3600000 * MS)
+#define RETRY_NS (10000 * MS) /* the time until the next check after a refusal */
 #define HANDSHAKE_NS (10000 * MS)
 
 static void renewal_plan(struct etcd_member *member)
