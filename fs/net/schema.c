@@ -18,7 +18,7 @@ enum { WATCH_CREATE = 1 };
 enum { CREATE_KEY = 1, CREATE_END, CREATE_REVISION, CREATE_FILTER = 5, CREATE_FRAGMENT = 8 };
 enum { COMPACT_REVISION = 1 };
 enum { LOGIN_NAME = 1, LOGIN_PASSWORD };
-/* Values in them */
+/* Values of those fields */
 enum { ORDER_ASCEND = 1, SORT_BY_CHANGED = 3, SORT_BY_VALUE, FILTER_DELETES = 1 };
 enum { RESULT_GREATER = 1, RESULT_LESS, TARGET_CHANGED = 2, TARGET_VALUE };
 /* Fields of responses */
@@ -248,7 +248,7 @@ struct pb schema_token(struct pb message)
 	return pb_get(message, LOGIN_TOKEN).bytes;
 }
 
-/* A simple token is LETTERS.INDEX, and a JWT has two dots. */
+/* etcd's simple tokens have the form LETTERS.INDEX. A JWT has two dots and no index, so it gives 0. */
 uint64_t schema_token_index(const char *token)
 {
 	const char *dot = strchr(token, '.');

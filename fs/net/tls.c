@@ -66,7 +66,7 @@ static int64_t expiry_ms(const X509 *certificate)
 	return (int64_t)timegm(&end) * 1000;
 }
 
-/* Returns the earlier of two times. 0 is none. */
+/* Returns the earlier of two times, ignoring a time that is 0 (unknown). */
 static int64_t earlier(int64_t a_ms, int64_t b_ms)
 {
 	return a_ms && (!b_ms || a_ms < b_ms) ? a_ms : b_ms;
@@ -77,7 +77,8 @@ static bool has_passed(int64_t ms)
 	return ms && ms / 1000 <= time(NULL);
 }
 
-/* After a failed verification the chain has the certificates that were found until then. The leaf is the first. */
+/* Returns when the leaf certificate and the earliest of its CAs expire. The chain begins with the leaf. After a failed
+ * verification, it has only the certificates that were found until then. */
 static struct expiry chain_expiry(const X509_STORE_CTX *verification)
 {
 	const STACK_OF(X509) *chain = X509_STORE_CTX_get0_chain(verification);
@@ -88,7 +89,9 @@ static struct expiry chain_expiry(const X509_STORE_CTX *verification)
 	return expiry;
 }
 
-/* Builds this host's chain from cert= and ca=. Only etcd judges it, and its root may be unknown here. False: no memory. */
+/* Stores in tls::own when this host's certificate and its CAs expire. The verification only serves to build the chain
+ * from cert= and ca=. Its verdict is ignored, because etcd may trust a root that is unknown here. Returns false if
+ * there is no memory. */
 static bool own_expiry_note(struct tls *tls)
 {
 	X509_STORE *store = SSL_CTX_get_cert_store(SSL_get_SSL_CTX(tls->ssl));
@@ -110,7 +113,8 @@ static bool own_expiry_note(struct tls *tls)
 	return ready;
 }
 
-/* Notes the expiry even of a certificate that is rejected. The verdict stays OpenSSL's. */
+/* Records when etcd's certificates expire, even if they are rejected. OpenSSL calls this during verification, and gets
+ * its own verdict back unchanged. */
 static int on_verify(int verdict, X509_STORE_CTX *chain)
 {
 	const SSL *ssl = X509_STORE_CTX_get_ex_data(chain, SSL_get_ex_data_X509_STORE_CTX_idx());
@@ -120,7 +124,8 @@ static int on_verify(int verdict, X509_STORE_CTX *chain)
 	return verdict;
 }
 
-/* A final dot is for DNS alone. No certificate has it, and etcd hangs up on a server name with it. */
+/* Requires etcd's certificate to match the host name, and sends that name to etcd (SNI). A final dot is removed first,
+ * because no certificate has it, and etcd hangs up on a server name that does. */
 static bool host_require(SSL *ssl, const struct address *address)
 {
 	char name[sizeof(address->host)];
@@ -207,7 +212,8 @@ static bool member_certificate_fail(const struct tls *tls, long verdict, struct 
 		X509_verify_cert_error_string(verdict));
 }
 
-/* Older versions of etcd send the same alert for every fault of a client certificate. */
+/* Fills in `failure` after etcd has refused this host's certificate, or the lack of one. The reason is worked out here,
+ * because older versions of etcd send the same alert for every fault of a client certificate. */
 static bool own_certificate_fail(const struct tls *tls, struct failure *failure)
 {
 	const char *file = tls->options->cert;

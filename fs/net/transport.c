@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #define READ_BYTES (1 << 16)
-#define READS 8 /* for one event, so that a long reply does not stall the server */
+#define READS 8 /* most reads per epoll event, so that a long reply does not stall the server */
 
 static bool socket_fail(struct transport *transport, int error)
 {
@@ -30,7 +30,8 @@ static void events_set(struct transport *transport, int operation, bool blocked)
 void transport_open(struct transport *transport, const union target *target)
 {
 	const int fd = socket(target->any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	/* Without this the kernel would deliver the calls of a closed connection when a partition heals. */
+	/* Make close(2) discard unsent data. Otherwise the kernel would still deliver the calls of a closed connection
+	 * once a network partition heals. */
 	const struct linger reset = {.l_onoff = 1};
 
 	transport->fd = fd;
@@ -46,7 +47,7 @@ void transport_open(struct transport *transport, const union target *target)
 void transport_close(struct transport *transport)
 {
 	if (transport->fd >= 0) {
-		/* A forked child may still have the socket. */
+		/* close(2) alone would leave the socket in epoll if a forked child still has it. */
 		epoll_ctl(transport->epoll, EPOLL_CTL_DEL, transport->fd, NULL);
 		close(transport->fd);
 	}
@@ -82,7 +83,8 @@ static bool connect_end(struct transport *transport)
 		(tls_begin(&transport->tls, &transport->failure) && bytes_take(transport, NULL, 0));
 }
 
-/* etcd hangs up on a client with the wrong scheme, but so does a member that is stopping. */
+/* Records that the connection was closed, and returns false. If etcd has not answered yet, the message suggests the
+ * other of http:// and https://. That is only a hint, because a member that is stopping also hangs up. */
 static bool hangup_fail(struct transport *transport, int error)
 {
 	if (transport->answered || tls_is_ready(&transport->tls))

@@ -11,7 +11,7 @@
 
 #define BUNDLE_MAX (64 << 20) /* bytes; a system has less than 1 MiB */
 
-/* A PEM file, as it was when it last loaded. */
+/* The bytes and the parsed entries of a PEM file, from the last time that it was loaded successfully. */
 struct ca_bundle {
 	struct text bytes;
 	STACK_OF(X509_INFO) * entries; /* NULL if it has never loaded */
@@ -70,7 +70,8 @@ static void bundle_finish(struct ca_bundle *bundle)
 	sk_X509_INFO_pop_free(bundle->entries, X509_INFO_free);
 }
 
-/* Returns false, and changes nothing, if the file cannot be loaded. */
+/* Reads the file again, and parses it if its bytes have changed. Returns false, and leaves `bundle` as it was, if the
+ * file cannot be loaded. */
 static bool bundle_refresh(struct ca_bundle *bundle, const char *path)
 {
 	struct ca_bundle fresh = {0};

@@ -5,10 +5,11 @@
 #include "member.h"
 
 #define REFRESH_NS (3000 * MS)
-#define TROUBLE_NS (250 * MS) /* after a failure, and while there is no leader */
-#define TOKEN_NS (3000 * MS)  /* for the first status with the token of an earlier connection */
+#define TROUBLE_NS (250 * MS) /* how soon to ask again after a failure, or without a leader */
+#define TOKEN_NS (3000 * MS)  /* timeout of a connection's first status call, if it has a token */
 
-/* A user that may not see the status reads a key instead. That shows the cluster id, and that there is a leader. */
+/* Queues a request for the member's status (ETCD_STATUS), or for a key (ETCD_GET) if this etcd user may not see the
+ * status. Reading a key still shows the cluster id, and that there is a leader. */
 static void view_ask(struct etcd_member *member, enum etcd_kind kind)
 {
 	struct pending_call *call =
@@ -28,8 +29,9 @@ void view_run(struct etcd_member *member)
 		view_ask(member, ETCD_STATUS);
 }
 
-/* etcd 3.4 logs a transaction that it rejects under its alarm for space. A member that restarts just after the alarm is disarmed
- * applies it after all, and differs from the others from then on. So a full etcd gets none. */
+/* No transaction is sent to a full etcd, because etcd 3.4 logs even one that it rejects under its NOSPACE alarm. A
+ * member that restarts just after the alarm is disarmed would apply that transaction, and differ from the others from
+ * then on. */
 bool view_delays(struct etcd_member *member, const struct pending_call *call)
 {
 	if (call->kind != ETCD_TXN || !member->view.full)
@@ -47,7 +49,8 @@ bool view_refuses(const struct etcd_member *member, const struct pending_call *c
 		member->view.seen_ns > call->started_ns;
 }
 
-/* The calls that wait for the answer run next. */
+/* Records whether etcd is full. If it was full until now, wakes the client, so that the transactions that view_delays()
+ * has held back can start or fail. */
 static void fullness_note(struct etcd_member *member, bool full)
 {
 	if (member->view.full)
@@ -75,14 +78,16 @@ void view_receive(struct etcd_member *member, const struct pending_call *call, s
 		identity_miss(member);
 }
 
-/* The failure of one member may change the leader of all. */
+/* If a call finds one member unavailable, all members are asked for their status soon, because the leader may have
+ * changed. */
 void view_fail(
 	struct etcd_member *member, const struct pending_call *call, const struct failure *failure)
 {
 	struct client *client = member->client;
 	const uint64_t soon_ns = client->now_ns + TROUBLE_NS;
 
-	/* Without a leader there is no new token, and so perhaps no new status. */
+	/* Learn of a missing leader from the error itself. Without a leader no login succeeds, so a new status may
+	 * never come. */
 	if (strstr(call->rpc.error, "no leader")) {
 		member->view.status.leader = 0;
 		member->peer.leaderless = true;
@@ -127,13 +132,15 @@ static void alarm_write(struct text *text, const char *name, bool raised)
 	text_string(text, name);
 }
 
-/* The last status of a member that is gone says nothing about etcd's alarms now. */
+/* Returns true if the alarms in the member's last status can be reported. Those of an unreachable member may be out of
+ * date. */
 static bool alarms_are_current(const struct etcd_member *member)
 {
 	return member_is_reachable(member);
 }
 
-/* The same holds for its certificates. Those of a member that is refused are seen again at each attempt. */
+/* Returns true if the expiry dates of the certificates can be reported. They may be out of date if the member is
+ * unavailable. If the connection is refused instead, each new attempt shows the certificates again. */
 static bool dates_are_current(const struct etcd_member *member)
 {
 	return member->down.result != ETCD_UNAVAILABLE;
