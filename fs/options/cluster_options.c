@@ -22,7 +22,8 @@ static bool name_ok(const char *option, const char *name)
 	return false;
 }
 
-/* The daemon leaves the directory in which it was started. */
+/* Makes `*path` absolute, because the daemon later leaves the directory in which it was started. Returns false after a
+ * message. */
 static bool path_settle(struct uplink_options *options, char **path)
 {
 	char *whole;
@@ -40,7 +41,8 @@ static bool path_settle(struct uplink_options *options, char **path)
 	return true;
 }
 
-/* A host that was meant to join must never serve locks alone. It may have compact=yes, so that row is not cluster_only. */
+/* Refuses a cluster's options without cluster=, because a host that was meant to join must never serve locks alone. A
+ * single host may have compact=yes, so that option is not marked cluster_only, and compact=no is checked here. */
 bool cluster_options_check(struct options *options)
 {
 	struct uplink_options *uplink = &options->uplink;
@@ -90,7 +92,7 @@ bool cluster_address_check(const char *list)
 	return false;
 }
 
-/* Knows password=SECRET, user=NAME:SECRET and NAME:SECRET@HOST. */
+/* Recognizes the forms password=SECRET, user=NAME:SECRET and NAME:SECRET@HOST. */
 const char *password_hide(const char *text, char out[PASSWORD_HIDE_ROOM])
 {
 	const char *word = strcasestr(text, "pass"), *user = strcasestr(text, "user");

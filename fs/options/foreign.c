@@ -9,7 +9,7 @@
 #define LOGIN_SPELLING "unknown option for etcd's login; write user=NAME,password_file=FILE"
 #define TIME_SPELLING "calls to etcd have fixed timeouts; to outlast outages, raise session_ttl="
 
-/* Patterns as of fnmatch(3). */
+/* Says how to treat options that are not Lokt's own. The first pattern that matches, as in fnmatch(3), applies. */
 static const struct rule {
 	const char *pattern;
 	enum foreign becomes;
@@ -56,8 +56,9 @@ static const struct rule {
 	{"gid=*", FOREIGN_IDLE, NULL},
 };
 
-/* Of mount(8) and systemd.mount(5), then of fuse(8) and its older versions: what is on anyway, what
- * the caller of loktfs has dealt with, and how to cache, which Lokt decides for each file. */
+/* The options that are accepted and ignored: first those of mount(8) and systemd.mount(5), then those of fuse(8),
+ * including its older versions. They are on anyway, or the caller of loktfs has dealt with them, or they control
+ * caching, which Lokt decides for each file. */
 static const char *const ignored[] = {"rw", "dev", "nodev", "suid", "nosuid", "exec", "noexec",
 	"atime", "noatime", "diratime", "nodiratime", "relatime", "norelatime", "strictatime",
 	"nostrictatime", "lazytime", "nolazytime", "async", "sync", "dirsync", "auto", "noauto",

@@ -60,7 +60,8 @@ bool mount_options_continue(const char *list, const char *word)
 	return value_continues(last, word);
 }
 
-/* Refuses `state=/x;ttl=1m`, which would be a folder of that name. Returns false after a message. */
+/* Returns false, after a message, if `text` has a second option behind a separator other than a comma. Otherwise
+ * `state=/x;ttl=1m` would use a folder of that name. */
 static bool apart_check(const char *text)
 {
 	char shown[PASSWORD_HIDE_ROOM];
@@ -103,7 +104,9 @@ static bool member_add(struct options *options, const char *text)
 	return def->parse(def, text, options);
 }
 
-/* Handles a word that is no option. It is a member after a bare name, as in `etcd=e1,e2`. After a URL it would lose the scheme. */
+/* Handles a word that is no known option. After a bare host name, as in `etcd=e1,e2`, the word is one more etcd member.
+ * After a URL it is refused, because that member would lack the URL's scheme. Returns 0, or an exit code after a
+ * message. */
 static int unknown_parse(struct options *options, const char *text, const char *before)
 {
 	const struct client_options *client = &options->uplink.client;
@@ -138,7 +141,8 @@ static int foreign_parse(struct options *options, const char *text, const char *
 	return unknown_parse(options, text, before);
 }
 
-/* `def` is the row of `text`, or NULL. `before` is the last word with a value. */
+/* Parses the single option `text`. `def` is its entry in option_defs, or NULL. `before` is the last earlier option that
+ * had a value. Returns 0, or an exit code after a message. */
 static int option_parse(
 	struct options *options, const struct option_def *def, const char *text, const char *before)
 {
@@ -150,7 +154,7 @@ static int option_parse(
 		return 0;
 	if (!apart_check(text))
 		return OPTIONS_USAGE;
-	/* etcd's own tools take a list of members with commas. */
+	/* Accept `etcd=URL,URL`, because etcd's own tools take such a list of members. */
 	if (!def && !value && options->uplink.client.members && strchr(text, ':') &&
 		!strchr(text, '@') && member_add(options, text))
 		return 0;
@@ -172,7 +176,7 @@ static int option_parse(
 
 int mount_options_parse(struct options *options, const char *list)
 {
-	char *copy = strdup(list), *rest = copy, *word; /* ps(1) shows the list itself */
+	char *copy = strdup(list), *rest = copy, *word; /* keep `list` whole for ps(1) */
 	const char *before = "";
 	int code = copy ? 0 : EXIT_FAILURE;
 

@@ -11,7 +11,7 @@
 #include "core/base/duration.h"
 #include "core/base/err.h"
 
-#define TOTAL_DEFAULT 4 /* the default limit of all users together, in limits of one user */
+#define TOTAL_DEFAULT 4 /* by default, all users together get this many times one user's limit */
 
 static bool flag_parse(const struct option_def *def, const char *value, struct options *options)
 {
@@ -19,7 +19,7 @@ static bool flag_parse(const struct option_def *def, const char *value, struct o
 	return !value;
 }
 
-/* Sets its bool for `no`, and clears it for `yes`. */
+/* Parses a yes/no value and stores its opposite: the option's bool is true for `no`, and false for `yes`. */
 static bool denial_parse(const struct option_def *def, const char *value, struct options *options)
 {
 	static const char *const words[] = {"yes", "no", "on", "off", "true", "false", "1", "0"};
@@ -53,7 +53,7 @@ static bool text_parse(const struct option_def *def, const char *value, struct o
 	return *text && *value;
 }
 
-/* `user` without a value is an option of mount(8). */
+/* Parses user=NAME. Ignores `user` without a value, which is an option of mount(8). */
 static bool user_parse(const struct option_def *def, const char *value, struct options *options)
 {
 	return !value || !*value || text_parse(def, value, options);
@@ -68,7 +68,8 @@ static bool member_parse(const struct option_def *def, const char *value, struct
 		(client->etcd[client->members++] = strdup(value));
 }
 
-/* Reads a number of bytes with an optional K, M or G. Returns the rest of `text`, or NULL if it begins with no size. */
+/* Reads a number of bytes with an optional K, M, G or T. Returns the rest of `text`, or NULL if it does not begin with
+ * a size. */
 static const char *size_read(const char *text, uint64_t *size)
 {
 	static const char units[] = "KMGT";
@@ -100,7 +101,7 @@ static bool size_parse(const struct option_def *def, const char *value, struct o
 	return end && !*end && *size >= def->least;
 }
 
-/* A group's name or number. */
+/* Parses the value of admins=, which is a group's name or number. */
 static bool admins_parse(const struct option_def *def, const char *text, struct options *options)
 {
 	(void)def;
@@ -132,7 +133,7 @@ static void limit_set(struct limits *limits, enum limit limit, uint32_t user)
 		user < UINT32_MAX / TOTAL_DEFAULT ? user * TOTAL_DEFAULT : UINT32_MAX;
 }
 
-/* `N` for one user, or `N/TOTAL`. */
+/* Parses a limit of the form `N` or `N/TOTAL`. N applies to each user, and TOTAL to all users together. */
 static bool limit_parse(const struct option_def *def, const char *value, struct options *options)
 {
 	struct limits *limits = &options->settings.limits;
@@ -146,7 +147,7 @@ static bool limit_parse(const struct option_def *def, const char *value, struct 
 		(*end == '/' && count_parse(end + 1, &end, &limits->total[def->limit]) && !*end);
 }
 
-/* The same for sizes, which are counted in KiB. */
+/* Parses a limit of the form `SIZE` or `SIZE/TOTAL`, like limit_parse(), and stores it in KiB. */
 static bool space_parse(const struct option_def *def, const char *value, struct options *options)
 {
 	struct limits *limits = &options->settings.limits;
