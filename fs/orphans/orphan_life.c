@@ -9,7 +9,8 @@
 #include "fs/engine/host.h"
 #include "fs/system/proc/process.h"
 
-/* This very process, with a reference to be put back; NULL: it is gone, or not to be seen. */
+/* Returns the process with this pid and start time, or NULL if it has ended or cannot be seen. The caller releases the
+ * result with process_put(). */
 static struct process *process_find(struct process_id id)
 {
 	struct process *process = id.start_ns ? process_revive(id) : process_get(id.pid);

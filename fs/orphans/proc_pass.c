@@ -10,7 +10,7 @@
 
 #include "fs/system/clock.h"
 
-#define FRESH_MAX 512 /* by how many processes a listing may exceed the kernel's count */
+#define FRESH_MAX 512 /* how many more processes /proc may list than the kernel counted threads */
 
 /* After so many forks, the pids may have wrapped around and passed their old value unnoticed. */
 #define FORKS_MAX 16384
@@ -71,7 +71,8 @@ static uint64_t forks_read(void)
 	return forks;
 }
 
-/* Returns false if the pids have wrapped around, or may have. A child's pid is then no longer above its parent's. */
+/* Updates proc_pass::newest. Returns false if the pids have wrapped around, or may have, because a child's pid is then
+ * no longer above its parent's. */
 static bool newest_update(struct proc_pass *pass)
 {
 	const int32_t known = pass->newest;
@@ -124,7 +125,8 @@ static bool is_process(int32_t pid)
 	return tgkill(pid, pid, 0) == 0 || errno != ESRCH;
 }
 
-/* Tries each new pid. Another listing of /proc would take so long that a busy machine always has newer processes by then. */
+/* Searches the processes that were born since the pass began, by trying each new pid. Listing /proc again would take so
+ * long that a busy machine always has newer processes by then. */
 static enum pass_result newborns_look(
 	const struct search *search, struct proc_pass *pass, uint64_t until_ns)
 {
