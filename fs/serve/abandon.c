@@ -17,8 +17,8 @@ static bool is_lost(const struct daemon *daemon, const struct resents *known, ui
 		wire_waits(fuse_session_fd(daemon->session), unique);
 }
 
-/* Returns the errno for a lock on a file, or 0 if its grant is logged. The kernel would turn EINTR into an errno that
- * programs do not know, unless a signal is pending (fact 27). */
+/* Returns the reply to a lost flock(2) or fcntl(2) request: 0 if its grant is logged, and otherwise ENOLCK. The kernel
+ * would turn EINTR into an errno that programs do not know, unless a signal is pending (fact 27 in ../FUSE.md). */
 static int lock_abandon(const struct daemon *daemon, uint64_t unique)
 {
 	const struct carry_promise *promise = promise_find(daemon->promises, unique);
@@ -40,7 +40,8 @@ static void unlock_repeat(
 		file_lock_unset(daemon, NULL, &call, file);
 }
 
-/* Does a close or an unlock. Returns the errno to reply with, for any request. */
+/* Returns the errno with which to answer a lost request. If the request is a close or an unlock, carries it out
+ * first. */
 static int request_abandon(struct daemon *daemon, const struct carry_request *request)
 {
 	struct handle *handle = handle_find(daemon, request->fh);
@@ -80,14 +81,16 @@ static uint64_t lease_promised(const struct daemon *daemon, uint64_t unique)
 	if (!promise || !engine_hold(daemon->host.engine, engine_replayed(promise->token), &hold) ||
 		hold.hold != HOLD_LEASE)
 		return 0;
-	/* A request without an entry may have been promised the number of a file instead. */
+	/* Trust the token only if the request is in carry::waits. The promise to any other request may have a file's
+	 * number in place of a token. */
 	for (uint64_t i = 1; i < daemon->carry.head->n_waits; i++)
 		if (daemon->carry.waits[i].unique == unique)
 			return promise->token;
 	return 0;
 }
 
-/* A waiter loses the lease that it was granted and not told of, or its next try would wait for that lease. */
+/* Answers a lost request with `error`, and withdraws any lease that the log has granted to it. The process never
+ * learned of that lease, so its next attempt would wait for it. */
 static void abandoned_answer(struct daemon *daemon, uint64_t unique, int error)
 {
 	const uint64_t token = lease_promised(daemon, unique);
@@ -96,7 +99,8 @@ static void abandoned_answer(struct daemon *daemon, uint64_t unique, int error)
 		grant_withdraw(daemon, token);
 }
 
-/* Returns the errno for a request that was parked. After ESTALE the kernel repeats an open by itself (fact 32). */
+/* Returns the errno with which to answer a lost request that was waiting. An open that was queued gets ESTALE, after
+ * which the kernel repeats the open by itself (fact 32 in ../FUSE.md). */
 static int wait_abandon(const struct daemon *daemon, const struct carry_wait *wait)
 {
 	if (wait->since_ns & CARRY_ON_FILE)
@@ -109,7 +113,8 @@ void requests_abandon(struct daemon *daemon, const struct resents *known)
 	const struct carry *carry = &daemon->carry;
 	const struct carry_head *head = carry->head;
 
-	/* A change that was proposed to a cluster may have happened, and a process would repeat it after EINTR. */
+	/* Fail a change that was proposed to a cluster with EIO. It may have been committed, and after EINTR the
+	 * process would repeat it. */
 	for (uint32_t i = 0; i < head->n_proposed; i++)
 		if (is_lost(daemon, known, carry->proposed[i].unique))
 			wire_answer(fuse_session_fd(daemon->session), carry->proposed[i].unique,

@@ -11,7 +11,6 @@
 #include "fs/files/plain/plain.h"
 #include "fs/files/common/refusal.h"
 
-/* Refuses every change outside run/ and files/. */
 void change_refuse(fuse_req_t req, fuse_ino_t parent, const char *name)
 {
 	refuse(req, EPERM,
@@ -29,7 +28,8 @@ void op_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, 
 		change_refuse(req, parent, name);
 }
 
-/* For df(1): the files of run/ and files/, with the limits of the mount and of the calling user. */
+/* Reports to df(1) the space and the number of files in run/ and files/, by the limits of the mount and of the calling
+ * user. */
 void op_statfs(fuse_req_t req, fuse_ino_t ino)
 {
 	const struct engine *engine = daemon_of(req)->host.engine;
@@ -126,7 +126,8 @@ void op_listxattr(fuse_req_t req, fuse_ino_t ino, size_t size)
 		fuse_reply_buf(req, NULL, 0);
 }
 
-/* Only the files in run/ and files/ have parts. */
+/* Builds the lock_call for an fcntl(2) request. Only files in run/ and files/ have byte ranges, so any other lock
+ * covers the whole file. */
 static struct lock_call call_of(
 	fuse_ino_t ino, const struct fuse_file_info *fi, const struct flock *lock, bool waits)
 {

@@ -14,10 +14,10 @@
 
 struct lagging {
 	struct request request;
-	struct list link; /* daemon::caught_up */
-	uint32_t copy;    /* in the spool */
-	bool strict;      /* it needs the whole log */
-	bool behind;      /* as call::behind */
+	struct list link; /* in daemon::caught_up, once the wait is over */
+	uint32_t copy;    /* identifies the request's copy in the spool */
+	bool strict;      /* the request waits for all hosts' commits, see needs_log() */
+	bool behind;      /* the host could not catch up; becomes call::behind */
 	size_t len;
 	_Alignas(uint64_t) char data[];
 };
@@ -31,7 +31,8 @@ static bool begins_listing(const void *data)
 		((const struct fuse_read_in *)(header + 1))->offset == 0;
 }
 
-/* Returns true if the reply depends on holds, leases, freezes or jobs. Such a request proposes nothing itself, so its ticket is free. */
+/* Returns true if the reply depends on holds, leases, freezes or jobs. Such a request proposes no change itself, so the
+ * event that lagging_keep() proposes for it can use its ticket. */
 static bool shows_state(const struct daemon *daemon, const struct wire *wire, const void *data)
 {
 	const bool listed = inode_lists_state(wire->inode);

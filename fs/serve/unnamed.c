@@ -10,13 +10,14 @@
 #include "fs/system/users.h"
 #include "settle.h"
 
-/* The longest request kept, but for writes to files: symlink(2) with a target of 4095. */
+/* The size of the longest request that is put aside, except for writes to files. It fits a symlink(2) with a target of
+ * 4095 bytes. */
 #define ROOM 8192
-#define BATCH 32 /* requests between two appends */
+#define BATCH 32 /* requests that are handled between two appends to the log */
 
-/* Ends a request that may go on to wait for a lock, since its interrupt does not come again. Any other waits for the name,
- * which takes a few seconds at most: programs do not expect EINTR from an ordinary file. Returns false if no request of this
- * number is kept. */
+/* Handles an interrupt of the deferred request `unique`, and returns false if there is no such request. A request that
+ * may go on to wait for a lock fails with EINTR now, because the interrupt will not come again. Any other keeps waiting
+ * for the user's name, a few seconds at most, because programs do not expect EINTR from an ordinary file. */
 static bool unnamed_interrupt(struct daemon *daemon, uint64_t unique)
 {
 	struct deferred *deferred = deferred_find(&daemon->unnamed, unique);
