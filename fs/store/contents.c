@@ -17,7 +17,7 @@
 #include "state_file.h"
 
 #define CONTENTS_DIR "contents"
-#define NUMBER 48               /* room for a name */
+#define NUMBER 48               /* size of a buffer for a file's name, which is its number */
 #define BURIED_NS 5000000000ULL /* how long contents are kept after their file was deleted */
 #define LOG_ROOM (256 * 1024)   /* bytes of the disk that are reserved for the log */
 #define SWEEP 1000              /* most files that one sweep removes */
@@ -37,7 +37,8 @@ void contents_close(struct contents *contents)
 	contents_init(contents);
 }
 
-/* Opens the folder "contents"; `make`: creates it if it does not exist. Returns false with errno set. */
+/* Opens the folder "contents", and creates it if it is missing and `make` is true. Returns false, with errno set, on
+ * failure. */
 static bool folder_open(struct contents *contents, int state, bool make)
 {
 	const int flags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
@@ -58,7 +59,8 @@ static const char *node_name(uint64_t node, char name[NUMBER])
 	return name;
 }
 
-/* Returns a descriptor of a file, or -1 with errno set. It stays open until enough other files have been used. */
+/* Returns a descriptor for the contents of the file `node`, or -1 with errno set. The caller must not close it: it
+ * stays in a cache until enough other files have been used. */
 static int node_fd(struct contents *contents, int state, uint64_t node, bool make)
 {
 	char name[NUMBER];
@@ -92,8 +94,8 @@ ssize_t contents_read(struct contents *contents, int state, uint64_t node, uint6
 	return fd < 0 ? -1 : file_read(fd, data, len < left ? len : left, (off_t)offset);
 }
 
-/* Cuts a file to its size. The bytes behind it may come from a write that was interrupted, and must not reappear as
- * contents. */
+/* Truncates the file on disk to `size`, and returns 0 or an errno. Bytes beyond that size may come from a write that
+ * was interrupted, and must not reappear as contents. */
 static int end_cut(int fd, uint64_t size)
 {
 	return ftruncate(fd, (off_t)size) == 0 ? 0 : errno;
@@ -228,7 +230,8 @@ bool contents_look(
 	return true;
 }
 
-/* Parses the name of a file, or of a copy, which has a `since` above 0. Returns false for any other name. */
+/* Parses a name in the folder "contents": NODE for a file, or NODE.SINCE for a copy from folder_copy(). `since` is 0
+ * for a file. Returns false for any other name. */
 static bool name_read(const char *name, uint64_t *node, uint64_t *since)
 {
 	char *end;
@@ -265,7 +268,8 @@ static int file_copy(int from, const char *name, int to, const char *copy)
 	return err;
 }
 
-/* Copies all contents, with `raise` added to the numbers of their files. Returns 0 or an errno. */
+/* Copies each file in the folder `from` into the folder `to`, as NODE.SINCE, where NODE is the file's number plus
+ * `raise`. Skips earlier copies. Returns 0 or an errno. */
 static int folder_copy(int from, int to, uint64_t raise, uint64_t since)
 {
 	DIR *list = folder_list(from);

@@ -17,8 +17,8 @@
 #include "segment.h"
 #include "state_file.h"
 
-/* Whether the hash of a file's first line is right: damage must not pass for a newer format. A file that cannot be
- * read now may be whole. */
+/* Returns true if the hash of the file's first line is right, so that damage is not mistaken for a newer format. Also
+ * returns true if the file cannot be read now, since it may be intact. */
 static bool first_line_holds(int dir, const struct segment *segment)
 {
 	size_t len = 0;
@@ -34,8 +34,8 @@ static bool first_line_holds(int dir, const struct segment *segment)
 	return holds;
 }
 
-/* Finds the format of one file; 0: it does not begin with a line of a log. Returns false, with errno set, if the file
- * cannot be read. */
+/* Reads the format of one log file into `format`, which is 0 if the file does not begin with a line of a log. Returns
+ * false, with errno set, if the file cannot be read. */
 static bool format_read(int dir, const struct segment *segment, uint64_t *format)
 {
 	char start[RECORD_FORMAT_ROOM];

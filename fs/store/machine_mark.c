@@ -27,7 +27,7 @@ static char *line_read(int dir, const char *name, char line[LINE])
 	return line;
 }
 
-/* machine-id(5) asks to store only a keyed hash of the id. */
+/* The mark has only a keyed hash of the machine id, because machine-id(5) asks programs not to expose the id itself. */
 struct machine_mark mark_own(const char *path)
 {
 	static const char purpose[CHAIN_KEY] = "lokt machine key";
@@ -54,7 +54,9 @@ static bool mark_read(int dir, struct machine_mark *mark)
 	return words == 4;
 }
 
-/* A container that is made again has a new id and name. On a local disk, only a running daemon proves a second machine. */
+/* Decides whose the directory `dir` is, by comparing its mark `found` with this machine's. A recreated container has a
+ * new id and host name. So on a local disk, only a daemon that is running under another boot id proves a second
+ * machine. */
 static enum mark_match marks_compare(
 	int dir, const struct machine_mark *own, const struct machine_mark *found)
 {

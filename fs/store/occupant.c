@@ -21,12 +21,12 @@
 #include "state_file.h"
 
 #define BEGIN "loktfs at "
-#define DEVICE 64 /* room for a device, as the name of the socket has it */
+#define DEVICE 64 /* size of a buffer for the device in a socket's name */
 #define ROOM OCCUPANT_ROOM
 
 struct occupant {
-	char mountpoint[PATH_MAX]; /* "": not known */
-	int32_t pid;               /* its supervisor or its server; 0: not to be seen from here */
+	char mountpoint[PATH_MAX]; /* "" if it is not known */
+	int32_t pid;               /* the daemon's supervisor or server; 0 if neither is visible */
 };
 
 void occupant_sign(int lock, const char *mountpoint)
@@ -84,7 +84,8 @@ int64_t occupant_last(const char *path, char mountpoint[PATH_MAX])
 		: 0;
 }
 
-/* Reads what a state directory says of its last daemon. Returns the ctime of its lock file, or 0 if it has none. */
+/* Reads a state directory's lock file into the first half of `text`, and its saved options into the second. Returns the
+ * ctime of the lock file, or 0 if that is missing or empty. */
 static int64_t trace_read(const char *path, char text[2 * ROOM])
 {
 	int dir = open(path, O_PATH | O_DIRECTORY | O_CLOEXEC);
@@ -103,8 +104,9 @@ void occupant_trace_read(const char *path, struct occupant_trace *trace)
 	trace->changed_ns = trace_read(path, trace->text);
 }
 
-/* Reads where the daemon has mounted from the file. The pid there may be one of another pid namespace, or of a
- * supervisor that was replaced, so a process that has the file open is taken. */
+/* Returns the mount point and the pid of the daemon that uses the state directory `dir`. The pid is that of a process
+ * that has the lock file open. The pid written in that file may be from another pid namespace, or belong to a
+ * supervisor that was replaced. */
 static struct occupant occupant_read(int dir)
 {
 	struct occupant occupant = {.pid = 0};
@@ -141,7 +143,8 @@ static bool socket_device(int dir, char device[DEVICE])
 	return *device;
 }
 
-/* The mount that was at this place is here no more, and its daemon still serves it: something uses it. */
+/* Explains why a mount at `mountpoint` is refused while the daemon of the previous mount there still runs. The message
+ * says where that mount is now, or else which processes still use it. */
 static void remains_say(int dir, const char *mountpoint, int pid)
 {
 	char device[DEVICE], at[PATH_MAX], users[SAMPLE_TEXT], stop[32] = "";
