@@ -11,7 +11,8 @@ static bool is_newer(const struct state_dir_scan *scan, const struct candidate_d
 
 	if (found->noted)
 		return true;
-	/* For an ordinary user, only its name tells where the unit's directory serves. */
+	/* An ordinary user may not read the systemd unit's directory, so only its name shows that it belongs to this
+	 * mount point. */
 	return found->since_ns > own_ns || (found->closed && found->of_unit && own_ns == 0);
 }
 
@@ -27,7 +28,8 @@ static bool is_untouched_copy(
 	return original->of_unit || copy->trace.changed_ns > original->trace.changed_ns;
 }
 
-/* `latest` has the last directory for each kind of mark. */
+/* Stores `next` in `latest` if it has served later than the directory there. `latest` has one entry for each enum
+ * mark_match. An untouched copy always loses against its original. */
 static void latest_offer(
 	const struct candidate_dir *latest[MARK_MATCHES], const struct candidate_dir *next)
 {
@@ -77,23 +79,25 @@ static const struct progress *newer_of(const struct progress *first, const struc
 	return *second->state.path && (!first || second->wall_ms > first->wall_ms) ? second : first;
 }
 
-/* Returns the newest copy other than `homed`, or NULL. */
+/* Returns the newest copy of the note of progress, ignoring progress_copies::homed, or NULL if there is none. */
 static const struct progress *newest_but_homed(const struct progress_copies *copies)
 {
 	const struct progress *attribute = newer_of(&copies->below, &copies->parent);
 
 	if (attribute && copies->remote && !attribute->is_own)
-		attribute = NULL; /* another machine's */
+		attribute = NULL; /* another machine wrote it */
 	return newer_of(attribute, &copies->filed);
 }
 
-/* An attribute that can no longer be written is out of date, so the newest copy counts. */
+/* The newest copy counts, because an attribute that can no longer be written is out of date. */
 const struct progress *choice_progress(const struct progress_copies *copies)
 {
 	return newer_of(newest_but_homed(copies), &copies->homed);
 }
 
-/* The note of progress is the safer one, since it has several places. But earlier releases do not always write it. */
+/* Prefers the note of progress to the attribute, because that note is kept in several places. But earlier releases do
+ * not always write it, so the attribute wins if it names the likely directory, and that has served since the note was
+ * written. */
 bool choice_noted(const struct point_notes *notes, struct named_state *noted)
 {
 	const struct progress *progress = choice_progress(&notes->progress);
@@ -105,7 +109,8 @@ bool choice_noted(const struct point_notes *notes, struct named_state *noted)
 	return *noted->path && !notes->progress.remote;
 }
 
-/* A user may name another directory because the disk of the noted one hangs. */
+/* With the user's own state=, a noted directory at another path is not inspected. The user may have chosen a new
+ * directory because the disk of the noted one hangs. */
 bool choice_heeds_note(const struct choice_facts *facts, const char *path)
 {
 	return facts->choice != STATE_BY_USER || strcmp(path, facts->state) == 0;
@@ -123,31 +128,35 @@ static bool latest_is_copy(const struct choice_facts *facts)
 
 	if (!noted->path || noted->empty || noted->foreign)
 		return false;
-	/* Up to 0.9.0, a cluster's host may have written no note. But a copy has the original's id, and no later join. */
+	/* Up to 0.9.0, a cluster's host may have served without writing a note. So it counts as a copy only if it has
+	 * the noted directory's host id, and has not joined later. */
 	if (latest->cluster)
 		return both_are(latest->cluster, noted->cluster) && latest->host == noted->host &&
 			latest->joined <= noted->joined;
-	/* A single host has always replaced its own user's note, unless it served the default directory. */
+	/* Had a single host served from the latest directory, it would have replaced the note, unless that is the
+	 * default directory. */
 	return !both_are(latest->path, facts->state);
 }
 
-/* Returns true if serving `state` leaves the service of `last`, although the user has not asked for that. */
+/* Returns true if serving `state` would switch to another lock service than that of `last`, although the user has not
+ * asked for that. */
 static bool is_left(
 	const struct choice_facts *facts, const struct former_state *last, const char *state)
 {
-	/* A search also brings back the options of the directory that it finds. */
+	/* A search also restores the saved options of the directory that it finds, including cluster=. */
 	const bool recalls = facts->choice == STATE_BY_SEARCH && !facts->cluster;
 	const char *cluster = recalls ? facts->latest.cluster : facts->cluster;
 
-	/* The same directory is another service only if it was emptied. The daemon warns of that at its start, so a search
-	 * does not. For a single host, choice_loss() has the warning. */
+	/* The same directory is another service only if it was emptied, and a cluster's host now serves alone. A search
+	 * does not warn of that, because the daemon will when it starts. If a single host's directory was emptied,
+	 * choice_loss() detects that. */
 	if (both_are(state, last->path))
 		return last->empty && last->cluster && !cluster && facts->choice != STATE_BY_SEARCH;
 	return facts->choice != STATE_BY_USER && !both_are(cluster, last->cluster);
 }
 
-/* A note may be outdated, so it decides the directory only against a sure copy. In doubt there is a warning. That happens
- * once, since the start replaces the note. */
+/* A note may be outdated, so the noted directory wins only if the latest one is surely a copy. In doubt, the verdict
+ * leads to a warning. That appears only once, since the new mount replaces the note. */
 struct choice_verdict choice_judge(const struct choice_facts *facts)
 {
 	const struct former_state *last = facts->noted.path ? &facts->noted : &facts->latest;
@@ -203,7 +212,8 @@ const struct candidate_dir *choice_neighbour(const struct state_dir_scan *scan)
 	return NULL;
 }
 
-/* The copy in a shared home names no machine, and each machine may have a disk of its own at the noted path. */
+/* Ignores the note's copy in a home on a network file system. That copy does not say which machine wrote it, and each
+ * machine may have its own disk at the noted path. */
 bool choice_expects_log(const struct point_notes *notes, const struct progress **noted)
 {
 	const struct progress_copies *copies = &notes->progress;
@@ -216,7 +226,9 @@ bool choice_expects_log(const struct point_notes *notes, const struct progress *
 	return notes->attribute_is_likely && !*notes->attribute.cluster;
 }
 
-/* If the directory's own note of the log's end knows of the noted line, missing lines are damage, which recovery reports. */
+/* Returns whether the log was replaced, or is an older copy, by comparing it with the note of progress. If the
+ * directory's own note of the log's end has reached the noted line, missing lines are damage instead, which recovery
+ * reports. */
 static enum loss log_compare(const struct log_look *look, const struct progress *noted)
 {
 	if (look->end.seq == noted->line.seq)
@@ -224,7 +236,7 @@ static enum loss log_compare(const struct log_look *look, const struct progress 
 	if (look->reaches)
 		return look->differs ? LOSS_REPLACED : LOSS_NONE;
 	if (!look->covers &&
-		look->end.seq == 0) /* the log begins behind the line, which was trimmed */
+		look->end.seq == 0) /* the noted line was trimmed, so the log begins after it */
 		return LOSS_NONE;
 	return look->end.seq < noted->line.seq ? LOSS_OUTDATED : LOSS_NONE;
 }
@@ -234,6 +246,7 @@ enum loss choice_loss(
 {
 	if (look->segments == 0 && look->end.seq == 0)
 		return made ? LOSS_MISSING : LOSS_EMPTY;
-	/* With the option `restored` the operator knows, and the option makes tokens jump. */
+	/* With the option `restored`, the operator already knows of the older log, and that option makes the tokens
+	 * jump. */
 	return noted && !restored ? log_compare(look, noted) : LOSS_NONE;
 }

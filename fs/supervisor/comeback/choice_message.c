@@ -40,7 +40,7 @@ bool choice_message_options(
 	return printed;
 }
 
-/* Writes what a directory still has, as words that follow its path. */
+/* Writes into `why` the part of a message that follows the directory's path, such as "which has no locks". */
 static void finding_write(const struct candidate_dir *found, char why[WHY])
 {
 	const struct remaining_locks *remaining = &found->remaining;
@@ -101,7 +101,7 @@ void choice_message_abandoned(
 			*found->state.cluster ? "" : ", with other tokens and files", command);
 }
 
-/* Writes the steps that bring back the service `left`. */
+/* Writes into `steps` the advice on how to mount with the earlier state directory `left` again. */
 static void way_back_write(
 	const struct options *options, const struct former_state *left, char steps[STEPS])
 {

@@ -1,4 +1,5 @@
-/* Runs the steps of a comeback: each reads the records, has choice.h decide, and then writes or tells. See comeback.h. */
+/* Runs the steps that make a mount use its earlier state directory again. Each step reads the records, lets choice.c
+ * decide, and then writes records or prints a message. See comeback.h. */
 #include "comeback.h"
 
 #include <fcntl.h>
@@ -34,7 +35,8 @@ static void spelling_match(char path[PATH_MAX], const char *other)
 		snprintf(path, PATH_MAX, "%s", other);
 }
 
-/* Adds the directory that the notes name, if it counts. */
+/* Reads the mount point's notes, and stores the directory that they name in choice_facts::noted, unless the note must
+ * be ignored (rule 4 in README.md). */
 static void noted_hear(struct choice_input *input, const struct options *options)
 {
 	const char *likely = input->facts.latest.path ? input->latest.path : options->state;
@@ -119,7 +121,8 @@ int comeback_options_print(const struct options *options)
 	return recalled ? EXIT_SUCCESS : COMEBACK_NO_OPTIONS;
 }
 
-/* A mount with state= is never refused. Only the systemd unit searches, because its state= may have changed unnoticed. */
+/* Warns if a mount with state= leaves its earlier service, but never refuses it. Searches for other directories only
+ * under the systemd unit, because the unit's state= may have changed unnoticed. */
 static void given_check(const struct options *options)
 {
 	const enum state_choice choice =
@@ -136,7 +139,8 @@ static void given_check(const struct options *options)
 	state_dir_scan_finish(&scan);
 }
 
-/* Returns false after a message if a plain loktfs would abandon a directory that may still have locks. */
+/* Checks a mount without state=. Returns false, after a message, if it would abandon a directory that may still have
+ * locks. Only warns if the abandoned directory has none. */
 static bool default_check(const struct options *options)
 {
 	struct state_dir_scan scan;
@@ -155,7 +159,8 @@ static bool default_check(const struct options *options)
 	return !refused;
 }
 
-/* Warns if this machine takes over another's directory, or starts a new one beside another's. */
+/* Warns if this machine takes over another machine's state directory, or starts a new one although another machine has
+ * its own for this mount point. */
 static void machines_check(const struct options *options)
 {
 	struct machine_mark mark;
@@ -175,7 +180,8 @@ static void machines_check(const struct options *options)
 	state_dir_scan_finish(&scan);
 }
 
-/* Leaves a note of the loss in `dir`, which makes the server's tokens jump. Returns false after a message. */
+/* Warns that the log was lost, and leaves a note in `dir` that makes the server's fencing tokens jump ahead. Returns
+ * false, after a message, if that note cannot be written. */
 static bool loss_record(
 	const struct options *options, int dir, enum loss loss, const struct progress *noted)
 {
@@ -188,7 +194,8 @@ static bool loss_record(
 	return err == 0;
 }
 
-/* Warns if a single host's log was deleted or replaced since the last mount. Returns false after a message. */
+/* Warns if a single host's log was deleted or replaced since the last mount. Returns false, after a message, if the log
+ * cannot be checked or the loss cannot be recorded. */
 static bool loss_check(const struct comeback *comeback)
 {
 	const struct options *options = comeback->options;
@@ -262,7 +269,8 @@ void comeback_failed(const struct comeback *comeback, int lock)
 		notes_forget_attempt(comeback->options, comeback->missing);
 }
 
-/* The note keeps the highest token that any earlier note of this directory had, in case the directory is lost. */
+/* Writes a new note of progress. Its bound on the tokens never falls below that of this directory's last note, even if
+ * the directory has been lost. */
 static void progress_update(const struct comeback *comeback, const struct seen *seen)
 {
 	struct progress_copies copies;
@@ -283,7 +291,8 @@ void comeback_serves(struct comeback *comeback, const struct seen *seen)
 	comeback->below = place_detach(comeback->below);
 }
 
-/* A user who is not root can reach the mount point only now. */
+/* Opens the mount point if comeback::below is not open. While the mount covered that directory, only root could keep a
+ * descriptor of it. */
 void comeback_stopped(struct comeback *comeback, const struct seen *seen)
 {
 	const char *mountpoint = comeback->options->mountpoint;
@@ -295,8 +304,9 @@ void comeback_stopped(struct comeback *comeback, const struct seen *seen)
 	file_close(&comeback->below);
 }
 
-/* The program that mounted may have left no note, or may have warned that it cannot. The log's end is not synced now, so it is
- * not noted. */
+/* Writes the notes of the state directory and the options again, since the program that mounted may have left none. A
+ * failure is not reported, as that program may have warned already. The log's end is not synced now, so no note of
+ * progress is written. */
 void comeback_adopt(struct comeback *comeback, const struct options *options)
 {
 	*comeback =

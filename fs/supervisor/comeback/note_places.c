@@ -143,7 +143,7 @@ int place_below(const char *mountpoint)
 	int tree, below;
 
 	snprintf(parent, sizeof(parent), "%.*s", (int)(name - mountpoint), mountpoint);
-	/* A copy of the parent's mount, without the mounts on it. */
+	/* Clone the parent's mount without the mounts on top of it, which uncovers the directory. */
 	tree = (int)syscall(SYS_open_tree, AT_FDCWD, parent, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC);
 	below = tree < 0 ? -1 : openat(tree, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
 	file_close(&tree);

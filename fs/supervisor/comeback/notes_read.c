@@ -32,7 +32,7 @@ void notes_read_state(const char *mountpoint, struct named_state *state)
 	strcpy(state->path, path);
 }
 
-/* Leaves the path empty, and returns false, if the text is no note of progress. */
+/* Parses a note of progress. Returns false, and leaves the path in `progress` empty, if `text` is no such note. */
 static bool progress_parse(const char *text, struct progress *progress)
 {
 	int used = 0;
@@ -61,7 +61,8 @@ bool notes_read_file(
 	return progress_parse(text, progress);
 }
 
-/* `path` is a default state directory, or NULL. */
+/* Reads the mount point's note of progress from its file in the default state directory `path`. Leaves `progress` empty
+ * if `path` is NULL or has no such note. */
 static void filed_read(
 	const char *path, const char *mountpoint, const char *state, struct progress *progress)
 {
@@ -81,7 +82,8 @@ static void own_mark(struct progress *progress, const char *state)
 	progress->is_own = *progress->state.path && place_is_same(progress->state.path, state);
 }
 
-/* `below` is the text of the mount point's own attribute. */
+/* Collects the copies of the note of progress, and marks those that name the directory `state`. `below` is the text of
+ * the mount point's own attribute, which the caller has read. */
 static void copies_read(const char *mountpoint, const char *state, const char *below,
 	bool asks_parent, struct progress_copies *copies)
 {
@@ -121,7 +123,8 @@ void notes_read(const char *mountpoint, const char *likely, struct point_notes *
 	notes->progress.remote = directory_is_remote(mountpoint);
 }
 
-/* A request by path would go to our own mount, and hang if its server has just ended. */
+/* Reads the mount point's attribute through the descriptor `below`. A request by path would go to our own mount, and
+ * hang if its server has just ended. */
 void notes_read_covered(const struct options *options, int below, struct progress_copies *copies)
 {
 	char text[PROGRESS_TEXT] = "";

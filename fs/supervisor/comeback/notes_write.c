@@ -36,8 +36,8 @@ static bool attribute_write(const struct options *options, int below)
 	return fsetxattr(below, STATE_ATTRIBUTE, note, (size_t)len, 0) == 0 && fsync(below) == 0;
 }
 
-/* Removes the links to directories that are gone. Neither sweep is for a shared home, where a path that is missing here may
- * exist on another machine. */
+/* Removes the links to state directories that are gone. Do not call this or files_sweep() for a shared home, where a
+ * path that is missing here may exist on another machine. */
 static void links_sweep(DIR *base)
 {
 	const struct dirent *entry;
@@ -91,7 +91,7 @@ static bool is_gone(const char *path)
 		errno == ENOENT;
 }
 
-/* Removes the files whose state directory and mount point are both gone. */
+/* Removes each file with a note of progress whose state directory and mount point are both gone. */
 static void files_sweep(DIR *base)
 {
 	const struct dirent *entry;
@@ -105,7 +105,8 @@ static void files_sweep(DIR *base)
 			unlinkat(dirfd(base), entry->d_name, 0);
 }
 
-/* Writes the mount point's file in the default state directory `path`, or removes it if `text` is NULL. */
+/* Writes the note of progress `text` to the mount point's file in the default state directory `path`, or removes that
+ * file if `text` is NULL. */
 static void file_put(const struct options *options, const char *path, const char *text)
 {
 	char name[PLACE_NAME];
@@ -116,7 +117,7 @@ static void file_put(const struct options *options, const char *path, const char
 	if ((text && !directory_make(path)) || !(base = opendir(path)))
 		return;
 	unlinkat(dirfd(base), name, 0);
-	/* A note in the state directory would be lost with the log. */
+	/* Write no note if `path` is the state directory itself, where it would be lost with the log. */
 	if (text && !directory_there(dirfd(base), options->state)) {
 		if (!directory_is_remote(path))
 			files_sweep(base);
@@ -128,7 +129,8 @@ static void file_put(const struct options *options, const char *path, const char
 	closedir(base);
 }
 
-/* Writes the parent's attribute, or removes it if `text` is NULL. */
+/* Writes the note of progress `text` to an attribute of the mount point's parent. Removes that attribute if `text` is
+ * NULL or cannot be written. */
 static void parent_put(const char *mountpoint, const char *text)
 {
 	char parent[PATH_MAX], name[2 * PLACE_NAME];
@@ -138,7 +140,8 @@ static void parent_put(const char *mountpoint, const char *text)
 		removexattr(parent, name);
 }
 
-/* Returns the state directory's mark of tokens. If that is gone, the last note has the best estimate. */
+/* Returns a number above every token granted so far. That is the number in the state directory's file "tokens", or
+ * `noted` from the last note if that is higher, as when the file is gone. */
 static uint64_t tokens_read(const struct options *options, uint64_t noted)
 {
 	int dir = open(options->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -148,7 +151,8 @@ static uint64_t tokens_read(const struct options *options, uint64_t noted)
 	return mark > noted ? mark : noted;
 }
 
-/* Copies the last line from memory that the server may be writing. Returns false if it does not hold still. */
+/* Copies the record of the log's last line from memory that the server may be writing. Returns false if it changed
+ * during each attempt. */
 static bool seen_copy(const struct seen *seen, struct seen *copy)
 {
 	for (int tries = 0; tries < TRIES; tries++) {
@@ -181,7 +185,7 @@ void notes_write_progress(
 	char *base = directory_default(), home[PATH_MAX];
 
 	if (err)
-		fremovexattr(below, PROGRESS_ATTRIBUTE); /* it is out of date */
+		fremovexattr(below, PROGRESS_ATTRIBUTE); /* the old note is out of date */
 	parent_put(options->mountpoint, err == EPERM ? text : NULL);
 	if (base)
 		file_put(options, base, err || place_is_volatile(options, below) ? text : NULL);
@@ -208,7 +212,8 @@ void notes_spell_options(const struct options *options, struct text *text)
 	}
 }
 
-/* The note is written over itself, and only if it differs, so a full disk does not cost it. */
+/* Overwrites the file in place, and only if the options have changed, so that a full disk does not destroy the saved
+ * options. */
 void notes_write_options(const struct options *options)
 {
 	struct text text = {0}, old = {0};
@@ -232,7 +237,8 @@ void notes_write_options(const struct options *options)
 	file_close(&dir);
 }
 
-/* The unit's directory is made by systemd. */
+/* Also removes the systemd unit's directory. `made` is false for it, because systemd creates it before loktfs
+ * starts. */
 void notes_forget_attempt(const struct options *options, bool made)
 {
 	char lock[PATH_MAX];

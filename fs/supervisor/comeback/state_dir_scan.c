@@ -24,7 +24,8 @@
 
 #define TAIL (CHAIN_HEX + 3) /* a line ends with its hash, a quote, a brace and a newline */
 
-/* Completes a candidate that has its path. Returns false if no record connects it with the mount point. */
+/* Fills in the rest of `found`, whose path is already set. Returns false if no record connects that directory with the
+ * mount point. */
 static bool candidate_dir_read(struct candidate_dir *found, const char *mountpoint)
 {
 	const char *path = found->state.path;
@@ -39,7 +40,8 @@ static bool candidate_dir_read(struct candidate_dir *found, const char *mountpoi
 	return true;
 }
 
-/* Adds `name` in `base`, or `base` itself. */
+/* Adds the directory `name` in `base` to the scan, if a record connects it with the mount point. An empty name means
+ * `base` itself, and a STATE_LINK means its target. */
 static void entry_search(
 	struct state_dir_scan *scan, const char *mountpoint, const char *base, const char *name)
 {
@@ -73,7 +75,8 @@ static void base_search(struct state_dir_scan *scan, const char *mountpoint, con
 	closedir(dir);
 }
 
-/* Writes the default directory of the user who owns the mount point. Returns NULL if that is root, or we. */
+/* Writes the default state directory of the mount point's owner into `base`, and returns it. Returns NULL if the owner
+ * is root, is this process's user, or cannot be found. */
 static const char *base_of_owner(const char *mountpoint, char base[PATH_MAX])
 {
 	const struct passwd *owner;
@@ -151,7 +154,8 @@ struct former_state state_dir_scan_former(struct named_state *state, const char 
 	return former;
 }
 
-/* Returns true if the file has other bytes where the noted line ended. What cannot be read is left to recovery. */
+/* Returns true if the log file does not have the noted line's hash where that line ended. Returns false if the file
+ * cannot be read, which is left to the log's recovery. */
 static bool line_differs(int dir, const struct segment *segment, const struct progress *noted)
 {
 	int fd = segment_open(dir, segment, O_RDONLY);

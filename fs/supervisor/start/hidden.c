@@ -12,7 +12,7 @@
 #include "fs/system/proc/fuser.h"
 #include "fs/system/message.h"
 
-/* Lists what is in the directory. */
+/* Adds the name of each entry of `dir` to `found`. */
 static void names_find(int dir, struct sample *found)
 {
 	DIR *entries = folder_list(dir);
@@ -25,7 +25,8 @@ static void names_find(int dir, struct sample *found)
 		closedir(entries);
 }
 
-/* Does not follow a link, which may lead into the new mount. That mount has no server yet, so the call would hang. */
+/* Returns true if `dir` has the entry `name`. Does not follow a symbolic link, which may lead into the new mount: that
+ * has no server yet, so the call would hang. */
 static bool entry_exists(int dir, const char *name)
 {
 	struct stat st;

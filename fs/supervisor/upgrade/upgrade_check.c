@@ -14,9 +14,10 @@
 #include "fs/system/message.h"
 #include "fs/system/fuse/wire.h"
 
-#define LULL_S 4 /* of TRY_S, for a moment in which nobody waits */
+#define LULL_S 4 /* seconds to wait for a moment without waiters; must fit into TRY_S */
 
-/* Returns false after a message if the upgrade would fail a wait for a lock on a file. A script may then go on without it. */
+/* Returns false, after a message, if the upgrade would make a waiting flock(2) or fcntl(2) fail, since a script might
+ * then go on without its lock. First gives such waits LULL_S seconds to end. */
 static bool lockers_survive(const struct options *options, int carry)
 {
 	const struct carry_head *head = carry_head_map(carry);
