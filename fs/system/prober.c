@@ -12,7 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* Starts the process with `input` as its standard input. Returns 0 or an errno. */
+/* Starts the probing process for `path`, with `input` as its standard input. Returns 0 or an errno. */
 static int prober_spawn(pid_t *pid, const char *path, int input)
 {
 	char name[] = "loktfs", role[] = ROLE_PROBE;
@@ -43,7 +43,7 @@ static int prober_start(struct prober *prober, const char *path)
 	return err;
 }
 
-/* Reaps a process that has closed its end of the socket. */
+/* Kills and reaps the probing process, after it has closed its end of the socket. */
 static void prober_reap(struct prober *prober)
 {
 	close(prober->fd);

@@ -5,8 +5,8 @@
 #include <signal.h>
 #include <unistd.h>
 
-#define CLOSING_MAX 1024 /* descriptors that wait to be closed */
-#define CLOSING_SHARE 16 /* they are also at most one in so many of the server's */
+#define CLOSING_MAX 1024 /* most descriptors that may wait to be closed */
+#define CLOSING_SHARE 16 /* at most 1/16 of the limit on open files may wait to be closed */
 
 static struct {
 	pthread_mutex_t mutex;

@@ -18,16 +18,17 @@
 #define TRIAL_UNIQUE 2         /* the number of the OPEN in libfuse_try() */
 #define TRIAL_FH 0x4c6f6b74ULL /* the file handle in its reply */
 
-/* The log function of libfuse has no argument for a context. */
+/* The state of library_log(). It is global because libfuse passes no context to its log function. */
 static struct {
 	char last[256];                 /* see libfuse_error() */
-	bool logs;                      /* messages are logged too */
-	struct fuse_in_header *request; /* that libfuse is processing, or NULL */
+	bool logs;                      /* libfuse's messages also go to our log */
+	struct fuse_in_header *request; /* the request in progress, or NULL */
 	bool retry;                     /* libfuse had no memory for that request */
 } library;
 
-/* libfuse logs a failed allocation of a request first, and then replies ENOMEM to the number in the request's header.
- * With another number there, the kernel discards that reply and the request stays open. */
+/* Receives libfuse's messages, and keeps the last one. If libfuse has no memory for a request, it logs that, and then
+ * replies ENOMEM to the number in the request's header. So this function changes that number: the kernel discards the
+ * reply, and libfuse_process() can try the request again. */
 static void library_log(enum fuse_log_level level, const char *format, va_list args)
 {
 	if (level == FUSE_LOG_DEBUG) {
@@ -85,7 +86,8 @@ static void library_blame(const char *what, const char *why)
 		fuse_pkgversion(), what, why);
 }
 
-/* libfuse takes the mount point /dev/fd/N for a descriptor that is mounted already. It does not open that path. */
+/* Creates a session on the FUSE descriptor `fd`, or returns NULL after a message. libfuse treats the mount point
+ * /dev/fd/N as a descriptor that is mounted already, and does not open that path. */
 static struct fuse_session *session_adopt(const struct libfuse_setup *setup, int fd)
 {
 	struct fuse_session *session;
@@ -152,7 +154,8 @@ int libfuse_reply_open(fuse_req_t req, const struct libfuse_open *file)
 	return fuse_reply_buf(req, (const char *)&out, sizeof(out));
 }
 
-/* libfuse encodes an entry without sending it only for READDIRPLUS, whose records begin with one. */
+/* Returns `entry` in the kernel's format. It is taken from the start of a READDIRPLUS record, because only there does
+ * libfuse encode an entry without sending it. */
 static struct fuse_entry_out entry_encode(fuse_req_t req, const struct fuse_entry_param *entry)
 {
 	union {

@@ -14,7 +14,8 @@
 #define TRIES 500
 #define PAUSE_US 100
 
-/* Returns the number of the thread's system call, or -1. The file says "running" until the thread has gone to sleep. */
+/* Returns the number of the system call that the thread is in, or -1. Retries while /proc/TID/syscall says "running",
+ * as it does until the thread has gone to sleep. */
 static long call_read(int32_t tid)
 {
 	for (int i = 0; i < TRIES; i++) {

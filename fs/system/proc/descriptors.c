@@ -21,11 +21,12 @@
 
 #define INFO_MAX 1024 /* bytes of a fdinfo file that are read */
 
-/* The data of the inspection. Its longer result is each struct descriptor, up to the end of its path. */
+/* The data that inspect() passes to process_walk(). The descriptors that are found go into a separate text, each as a
+ * struct descriptor that is cut off after the end of its path. */
 struct walk {
 	int32_t pid;
 	struct mounts mounts;
-	size_t room; /* for so many further descriptors */
+	size_t room; /* how many more descriptors may be listed */
 	bool complete, passed;
 };
 
@@ -65,7 +66,8 @@ static bool file_read(int dir, const char *name, struct statx *st)
 	return statx(dir, name, AT_STATX_DONT_SYNC | AT_NO_AUTOMOUNT, 0, st) == 0;
 }
 
-/* Fills in the rest of a descriptor. Only fdinfo has the inode on a mount that is closed to us, since Linux 5.14. */
+/* Fills in a descriptor's inode, mount and is_open. Returns false if its fdinfo cannot be read. On a mount that this
+ * process may not access, only fdinfo has the inode, and only since Linux 5.14. */
 static bool descriptor_fill(
 	struct descriptor *descriptor, int dir, const char *name, const struct statx *st)
 {
@@ -154,7 +156,8 @@ static bool is_shared(int32_t one, int32_t other)
 	return one > 0 && syscall(SYS_kcmp, one, other, KCMP_FILES, 0, 0) == 0;
 }
 
-/* The first thread may have ended, and each thread may have descriptors of its own after unshare(2). */
+/* Lists the descriptors of all threads of a process. The main thread is not enough: it may have ended, and each thread
+ * may have descriptors of its own after unshare(2). */
 static void process_walk(void *data, struct text *found)
 {
 	struct walk *walk = data;

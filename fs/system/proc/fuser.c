@@ -35,7 +35,7 @@ static bool is_wanted(const struct fuser *fuser, const struct descriptor *descri
 		(strncmp(descriptor->path, fuser->below, len) == 0 && descriptor->path[len] == '/');
 }
 
-/* Whether a process has such a file open, or works in such a directory. */
+/* Returns true if one of the process's open files, or its working directory, matches `fuser`. */
 static bool descriptors_use(const struct fuser *fuser, int32_t pid)
 {
 	struct mounts mounts = {0};

@@ -16,10 +16,10 @@
 #include "fs/system/thread.h"
 
 #define CHECK_NS 25000000 /* between two checks of an inspector that has no result yet */
-#define CHECKS 2          /* it is blocked if it sleeps at so many checks in a row */
+#define CHECKS 2          /* an inspector is blocked if it sleeps at this many checks in a row */
 
 enum stage {
-	STAGE_IDLE, /* it has a result, or has not begun */
+	STAGE_IDLE, /* the inspector has a result, or has not begun */
 	STAGE_WORKING,
 	STAGE_ABANDONED,
 	STAGE_ENDED, /* its thread no longer uses the struct */
@@ -39,7 +39,8 @@ struct inspector {
 static struct inspector *current, *abandoned;
 static _Thread_local bool is_inspector;
 
-/* Returns false if the inspector was abandoned meanwhile. */
+/* Runs the requested inspection in the inspector's thread. Returns false if the caller has abandoned the inspector
+ * meanwhile. */
 static bool inspector_work(struct inspector *inspector)
 {
 	enum stage working = STAGE_WORKING;
@@ -83,7 +84,8 @@ static struct inspector *inspector_create(void)
 	return NULL;
 }
 
-/* Returns false while the thread runs or only waits for a CPU, so that a busy machine fails no inspection. */
+/* Returns true if the inspector's thread is asleep, or if there is no /proc to tell. A thread that only waits for a CPU
+ * is not asleep, so a busy machine makes no inspection fail. */
 static bool inspector_sleeps(const struct inspector *inspector)
 {
 	char text[1024] = "";
@@ -96,7 +98,7 @@ static bool inspector_sleeps(const struct inspector *inspector)
 		(stat.state == 'D' || stat.state == 'S');
 }
 
-/* Waits until the next check. Returns true if the result is there. */
+/* Waits up to CHECK_NS for the inspector's result. Returns true if it has come. */
 static bool inspector_answers(struct inspector *inspector)
 {
 	struct timespec until;
@@ -138,7 +140,8 @@ static void abandoned_sweep(void)
 	}
 }
 
-/* Returns true if the process still blocks an inspector. So each stuck process costs one wait and one thread. */
+/* Returns true if an abandoned inspector is still blocked on the process `pid`. inspect() then fails at once, so a
+ * stuck process costs only one wait and one thread. */
 static bool is_blocking(int32_t pid)
 {
 	abandoned_sweep();

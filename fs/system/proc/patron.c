@@ -4,7 +4,7 @@
 
 #include "proc.h"
 
-/* Returns true if `list`, which has a blank on both sides of each word, has this one. */
+/* Returns true if `name` is a word in `list`, which must have a blank on both sides of each word. */
 static bool is_listed(const char *list, const char name[16])
 {
 	char word[18];
@@ -13,7 +13,8 @@ static bool is_listed(const char *list, const char name[16])
 	return strstr(list, word) != NULL;
 }
 
-/* A script gives its name to the process, so only the program tells a shell. */
+/* Returns true if the process is a shell. Checks the executable, because a shell that runs a script takes the script's
+ * name. */
 static bool is_shell(int32_t pid)
 {
 	char path[256];
