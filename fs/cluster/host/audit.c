@@ -2,7 +2,7 @@
  * See host.h. */
 #include "fs/cluster/host/host.h"
 
-#define LINES_BYTES (1 << 20) /* more are passed on at once */
+#define LINES_BYTES (1 << 20) /* the buffer is flushed once it exceeds this size */
 
 void audit_flush(struct cluster *cluster)
 {

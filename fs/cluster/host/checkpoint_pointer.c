@@ -4,11 +4,11 @@
  *
  *	REVISION COUNT SEQ SIZE HASH PART_SIZE    the older checkpoint, as in struct checkpoint_ref
  *	REVISION COUNT SEQ SIZE HASH PART_SIZE    the newer checkpoint
- *	REVISION                                  the older checkpoint's revision, only if pointer::complete is true
+ *	REVISION                                  the older checkpoint's revision, only if `complete` is true
  *
  * The text begins with the oldest etcd revision that the cluster still needs. So the pointer that sorts first among those
- * of all clusters says how far etcd may be compacted. If pointer::complete is true, the cluster needs no old revisions,
- * and the text begins with NO_HISTORY instead. */
+ * of all clusters says how far etcd may be compacted. If checkpoint_pointer::complete is true, the cluster needs no old
+ * revisions, and the text begins with NO_HISTORY instead. */
 #include <inttypes.h>
 #include <stdio.h>
 

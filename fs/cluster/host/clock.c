@@ -1,11 +1,14 @@
 /* Reads this host's clocks, and maintains its estimate of the cluster's time. See host.h. */
 #include "fs/cluster/host/host.h"
 
-#define JUMP_NS (5 * MS) /* the two clocks may differ by this between two readings */
-#define DRIFT 10         /* two clocks differ by at most this part of the time */
+/* CLOCK_BOOTTIME may gain this much on the wall clock between two readings without counting as a jump. */
+#define JUMP_NS (5 * MS)
+/* Two hosts' clocks drift apart by at most 1 / DRIFT of the time that passes. */
+#define DRIFT 10
 
-/* If CLOCK_BOOTTIME has advanced more than the wall clock, one of them has jumped. Only this host's own deadline believes
- * the longer time. Leases and the sessions of others must not end early. Rule "cluster-time". */
+/* If CLOCK_BOOTTIME has advanced more than the wall clock, one of them has jumped. The difference then counts only
+ * towards this host's own deadline. It is taken out of the estimate of the cluster's time and out of the other hosts'
+ * silence, so that leases and their sessions do not end early (rule "cluster-time" in ../README.md). */
 void clocks_read(struct cluster *cluster)
 {
 	struct membership *membership = cluster->membership;
@@ -41,7 +44,8 @@ uint64_t own_time_ns(const struct cluster *cluster)
 	return cluster->now.boot_ns + (uint64_t)cluster->membership->lead_ns;
 }
 
-/* A host is never behind the log's time. It also goes back to it if the log has clamped the time of its batch. */
+/* membership::lead_ns is the estimate minus CLOCK_BOOTTIME. The last condition is true if the batch was this host's
+ * own, and the cluster has not advanced its time as far as the batch stated. */
 void lead_update(struct cluster *cluster, const struct session *own)
 {
 	const struct machine *machine = cluster->machine;
@@ -52,7 +56,8 @@ void lead_update(struct cluster *cluster, const struct session *own)
 		cluster->membership->lead_ns = lead_ns;
 }
 
-/* See machine::anchor. A new server has the number 0 until it has found its session, and 0 exempts no host. */
+/* The host that sent the batch is normally exempt, see machine::anchor. An anchor with host 0 exempts nobody, so it
+ * must not match a restarted server, whose own number is 0 until it has found its session. */
 void lead_limit(struct cluster *cluster)
 {
 	struct membership *membership = cluster->membership;
@@ -64,8 +69,9 @@ void lead_limit(struct cluster *cluster)
 		membership->lead_ns = most_ns;
 }
 
-/* A host that lives on beats does not set the cluster's time, so a fast clock would run away from it. A batch that was
- * long on its way takes no more of the lead than drift explains. Rule "stand-in". */
+/* Beats do not set the cluster's time, so a host that sends only beats would get ever further ahead if its clock is
+ * fast. Each correction is limited to the possible drift since the previous batch, because a delayed batch also makes
+ * the estimate look too far ahead (rule "stand-in" in ../README.md). */
 void lead_trim(struct cluster *cluster)
 {
 	const struct session *own = own_session(cluster);
@@ -77,7 +83,8 @@ void lead_trim(struct cluster *cluster)
 		cluster->membership->lead_ns -= over_ns < drift_ns ? over_ns : drift_ns;
 }
 
-/* Returns the cluster's time of day. That is `wall_ms`, unless this host's clocks show that the cluster has lost time since. */
+/* Returns the cluster's time of day. That is `wall_ms`, unless this host's clocks give an estimate that is more than
+ * AHEAD_NS later. This happens in an outage, during which the cluster's time stands still. */
 static int64_t own_wall(const struct cluster *cluster, struct now local, int64_t wall_ms)
 {
 	const struct session *own = own_session(cluster);

@@ -16,15 +16,17 @@
 
 #include "fs/cluster/host/host.h"
 
-#define HASH_SIGN '#' /* no batch begins with it */
+#define HASH_SIGN '#' /* marks a hash; no batch begins with this byte */
 
-/* Returns true if a batch may land under other rules than its sender has seen. It is stored both ways. */
+/* Returns true for the kinds of batch that a host sends without a session. The version of the rules may rise before
+ * etcd commits such a batch, so it is stored both in "log" and as an entry. */
 static bool needs_no_session(enum batch_kind kind)
 {
 	return kind == BATCH_JOIN || kind == BATCH_ASK;
 }
 
-/* Rule "entries". */
+/* From version 2 of the rules on, each batch gets a key of its own, its entry, so that a compaction of etcd loses no
+ * batch (rule "entries" in ../README.md). */
 void txn_append(const struct cluster *cluster, struct etcd_call *call, enum batch_kind kind,
 	struct bytes bytes, struct entry_room *room)
 {
@@ -50,8 +52,9 @@ void txn_append(const struct cluster *cluster, struct etcd_call *call, enum batc
 	if (apart)
 		change[0] = (struct etcd_change){
 			.key = cluster->log_key, .value = room->hash, .len = LOG_HASH_LEN};
-	/* A late copy must not replace the entry of the first. A join can land again once its session has ended. That puts the
-	 * session's key again, so the session's other batches can follow. */
+	/* Require that the entry does not exist yet, so that a delayed copy of the batch cannot replace it. Such a copy
+	 * can pass the other comparisons: once a session has ended, a copy of its join can create the session's key
+	 * again, and copies of its other batches can then follow. */
 	*compare = (struct etcd_compare){.key = room->key, .test = ETCD_VERSION_IS, .version = 0};
 }
 

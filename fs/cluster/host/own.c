@@ -25,19 +25,21 @@ uint32_t cluster_session(const struct cluster *cluster)
 		: 0;
 }
 
-/* Rule "margin". */
+/* The margin also gives a job time to end before another host can get its lock (rule "margin" in ../README.md). */
 uint64_t margin_ns(const struct session *session)
 {
 	return session->card.ttl_ms * MS / MARGIN;
 }
 
-/* The others count the TTL from when they saw the batch, which is never before it was sent. Rule "deadline". */
+/* The other hosts count the TTL from when they saw the batch, which is never before it was sent. So this host gives up
+ * its session before they can end it (rule "deadline" in ../README.md). */
 uint64_t own_deadline(const struct session *session)
 {
 	return session->report.sent_ns + session->card.ttl_ms * MS - margin_ns(session);
 }
 
-/* Rule "fence". */
+/* cluster_session() reads the clock anew, so that a host that was paused past its deadline grants nothing (rule "fence"
+ * in ../README.md). */
 bool own_may_grant(const struct cluster *cluster)
 {
 	return cluster->own.phase == PHASE_SERVING && !cluster->own.disputed && !cluster->loading &&
@@ -48,7 +50,7 @@ void own_enter(struct cluster *cluster, enum phase phase)
 {
 	if (phase == PHASE_JOINING) {
 		cluster->membership->deadline_ns = 0;
-		in_this_order(); /* before any process is told */
+		in_this_order(); /* clear the deadline before any process learns of the loss */
 		cluster->own.number = 0;
 	}
 	if (phase == PHASE_SERVING)
@@ -65,7 +67,8 @@ void own_confirm(struct cluster *cluster, const struct session *own)
 {
 	cluster->own.number = own->number;
 	cluster->membership->rules = rules_version(cluster->machine);
-	if (cluster->membership->deadline_ns >= own_deadline(own)) /* a beat has moved it */
+	/* Keep a deadline that is already as late, for example because a beat has moved it. */
+	if (cluster->membership->deadline_ns >= own_deadline(own))
 		return;
 	cluster->membership->deadline_ns = own_deadline(own);
 	in_this_order();
@@ -110,7 +113,7 @@ void own_load_begin(struct cluster *cluster)
 
 void own_load_end(struct cluster *cluster, struct machine *machine)
 {
-	/* The batches since the checkpoint are no new events. */
+	/* Keep the old engine's counters, so that the batches that the load has replayed do not count as new events. */
 	engine_inherit_counters(machine->engine, cluster->machine->engine);
 	machine_destroy(cluster->machine);
 	cluster->machine = machine;

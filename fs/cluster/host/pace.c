@@ -7,17 +7,20 @@
 
 #include "fs/cluster/host/host.h"
 
-#define EAGER_NS (700 * MS)    /* of waiting, after which the waits begin to grow */
-#define BACKOFF_NS (1000 * MS) /* they grow up to this, or to a tenth of the TTL */
-#define ROUND_NS (1000 * MS)   /* longer round trips count as this, or as a tenth of the TTL */
+/* The waits between retries begin to grow once a call has waited this long in total. */
+#define EAGER_NS (700 * MS)
+/* The backoff grows up to this, or to a tenth of the TTL if that is less. */
+#define BACKOFF_NS (1000 * MS)
+/* A measured round trip is capped at this, or at a tenth of the TTL if that is less. */
+#define ROUND_NS (1000 * MS)
 
 static uint64_t ttl_tenth(const struct cluster *cluster)
 {
 	return cluster->config.card.ttl_ms * MS / 10;
 }
 
-/* Only the first reply to a transaction counts, since later ones may come from a member that was paused. One slow
- * transaction may have waited for an election, so it takes two. */
+/* Measures only the first reply to a transaction, since later ones may come from a member that was paused. Uses the
+ * shorter of the last two round trips, because a single slow transaction may just have waited for an election. */
 void pace_note(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	const uint64_t took_ns = MIN(reply->took_ns, MIN(ROUND_NS, ttl_tenth(cluster)));
@@ -38,7 +41,9 @@ uint64_t pace_jitter(const struct cluster *cluster, uint64_t time_ns)
 	return time_ns * 3 / 4 + time_ns / 512 * (mixed >> 56);
 }
 
-/* A host that has committed nothing yet does not know that etcd is quick. One whose deadline is near tries a few times more. */
+/* Returns the backoff for a call that has waited `waited_ns` so far. It is 0 for the first EAGER_NS, except on a host
+ * that has measured no transaction yet and so does not know that etcd is quick. It is at most half the time left until
+ * the session's deadline, so that the host gets a few more attempts. */
 static uint64_t backoff(const struct cluster *cluster, uint64_t waited_ns)
 {
 	const uint64_t eager_ns = cluster->pace.measured ? EAGER_NS : 0;
@@ -50,7 +55,8 @@ static uint64_t backoff(const struct cluster *cluster, uint64_t waited_ns)
 	return deadline_ns > now_ns ? MIN(wait_ns, (deadline_ns - now_ns) / 2) : wait_ns;
 }
 
-/* Rule "backoff". */
+/* The wait is twice etcd's round-trip time or the backoff, whichever is longer, with jitter. It is never below
+ * REPEAT_NS (rule "backoff" in ../README.md). */
 uint64_t pace_wait(const struct cluster *cluster, uint64_t waited_ns)
 {
 	const uint64_t backoff_ns = backoff(cluster, waited_ns);

@@ -40,8 +40,8 @@ void cluster_meta_remember(struct cluster *cluster, const char *cluster_meta)
 
 void restore_remember(struct cluster *cluster)
 {
-	if (cluster->membership->persisted.epoch <
-		cluster->machine->epoch) /* another host has reported it */
+	/* If the log's epoch is higher, another host has already reported the restore. */
+	if (cluster->membership->persisted.epoch < cluster->machine->epoch)
 		return;
 	cluster->membership->persisted.epoch++;
 	cluster->ops.remember(cluster->ops.context);
@@ -69,7 +69,8 @@ static void clone_become(struct cluster *cluster)
 		cluster->config.name);
 }
 
-/* This runs before the join, so the state directory has a record of each mount that has joined. Rule "twins". */
+/* Saving the mount before it joins ensures that the state directory knows its last mount that has joined. A later join
+ * by another mount then shows that the directory is a copy (rule "twins" in ../README.md). */
 void last_join_update(struct cluster *cluster)
 {
 	struct last_join *last_join = &cluster->config.last_join;
@@ -92,7 +93,7 @@ void identity_update(struct cluster *cluster)
 	cluster->ops.remember(cluster->ops.context);
 }
 
-/* The ordinal keeps counting, because the daemon tells the holds of earlier sessions by it. */
+/* membership::ordinal is not reset, because the daemon uses it to recognize the holds of earlier sessions. */
 void identity_redraw(struct cluster *cluster)
 {
 	cluster->membership->mount = cluster->ops.draw(cluster->ops.context) | 1;

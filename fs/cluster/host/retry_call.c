@@ -2,8 +2,8 @@
  * ../README.md. */
 #include "fs/cluster/host/host.h"
 
-#define BYTE_NS 400 /* a call waits so much longer for each byte */
-#define WEIGHT 5    /* a repeat after a long wait counts for up to so many calls */
+#define BYTE_NS 400 /* each byte to transfer adds this to a call's timeout */
+#define WEIGHT 5    /* a retry after a long wait counts as up to this many attempts */
 #define STUCK_CALLS 10
 
 void retry_call_begin(struct cluster *cluster, struct retry_call *retry_call, uint64_t delay_ns)
@@ -17,7 +17,8 @@ bool retry_call_is_due(struct cluster *cluster, const struct retry_call *retry_c
 	return retry_call->id && is_due(cluster, retry_call->due_ns);
 }
 
-/* A pause does not lengthen the planned wait, so it adds no weight. */
+/* Counts an attempt towards the detection of an outage. A retry counts once per REPEAT_NS of the timeout before it, up
+ * to WEIGHT times. This uses the planned timeout and not the elapsed time, so a pause of this host adds nothing. */
 static void stuck_count(struct cluster *cluster, const struct retry_call *retry_call)
 {
 	const uint64_t weight = retry_call->hurried ? 0 : retry_call->wait_ns / REPEAT_NS;
@@ -27,7 +28,8 @@ static void stuck_count(struct cluster *cluster, const struct retry_call *retry_
 	cluster->stuck.calls += weight < 1 ? 1 : weight < WEIGHT ? (unsigned)weight : WEIGHT;
 }
 
-/* A host that was paused has made few calls, and does not know yet. Rule "stuck". */
+/* Elapsed time alone is not enough: a host that was paused has made few attempts, and cannot know yet whether etcd is
+ * down (rule "stuck" in ../README.md). */
 bool stuck_lasts(const struct cluster *cluster)
 {
 	return cluster->stuck.calls >= STUCK_CALLS &&
@@ -69,7 +71,8 @@ void retry_call_defer(struct cluster *cluster, struct retry_call *retry_call)
 		retry_call->due_ns = due_ns;
 }
 
-/* After an error the other members are tried at once. Later, a member that is down does not use up a long wait. */
+/* Handles an error reply, and may bring the retry forward. Until each member has been tried, the retry is due at once.
+ * After that, an unavailable member shortens the wait to REPEAT_NS, unless the last attempt was itself early. */
 static void retry_call_fail(
 	struct cluster *cluster, struct retry_call *retry_call, const struct etcd_reply *reply)
 {
