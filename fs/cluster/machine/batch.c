@@ -54,7 +54,7 @@ void report_pack(struct pack *pack, struct report *report)
 	PACK(pack, report->checkpoint);
 }
 
-/* The members that version 2 of the rules added. Zeros at the end are left out. */
+/* Encodes or decodes the fields that version 2 of the rules added. Trailing fields that are zero are left out. */
 static void tail_pack(struct pack *pack, struct batch *batch)
 {
 	unsigned flags = batch->asks + 2U * batch->ephemeral;

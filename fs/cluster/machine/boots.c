@@ -8,7 +8,8 @@
 
 #define ID_FACTOR 0x9e3779b97f4a7c15 /* any large odd number */
 
-/* The batches that the sessions of one boot have lived through. */
+/* The part of the log during which one boot is known to have run. `joined` is the batch number of its first join, and
+ * `applied` is the most batches that any of its sessions has reported as applied. */
 struct boot_span {
 	uint64_t joined, applied;
 };
@@ -98,7 +99,8 @@ static const struct session *twin_of(const struct machine *machine, const struct
 	return twin;
 }
 
-/* Rule "twins". */
+/* Repeats until no other boot with the sender's host id has run at the same time, or until the sender's boot has got a
+ * new id (rule "twins" in ../README.md). */
 void boots_compare(struct machine *machine, const struct session *sender)
 {
 	for (const struct session *twin; (twin = twin_of(machine, sender));) {
@@ -109,7 +111,8 @@ void boots_compare(struct machine *machine, const struct session *sender)
 			clone_part(machine, &twin->card, sender->card);
 			return;
 		}
-		if (twin->card.id == sender->card.id) /* an id may be its own clone_id() */
+		/* Avoid an endless loop if clone_id() has returned the same id. */
+		if (twin->card.id == sender->card.id)
 			return;
 	}
 }

@@ -6,7 +6,8 @@
 #include "core/state/node.h"
 #include "machine.h"
 
-/* The excused files may take as much as all users together, and at least this. Further ones count. */
+/* The excused files may use as much as the limit for all users together, or these amounts if they are larger. Further
+ * removed files count towards the limits. */
 #define EXCUSED_FILES 16384
 #define EXCUSED_KIB 65536
 
@@ -38,7 +39,8 @@ static void pins_charge(struct machine *machine, const struct session *session)
 	}
 }
 
-/* Rule "ephemeral". */
+/* Starts afresh: charges all files that await deletion, excuses the removed ones as far as they fit, and then charges
+ * those that a host has open (rule "ephemeral" in ../README.md). */
 void charges_update(struct machine *machine)
 {
 	const size_t count = machine->delete_pending.count;

@@ -2,7 +2,7 @@
  * host that has rebooted, or that has the option `ephemeral` and has left. See machine.h.
  *
  * The cluster's log does not record every open. So such a file stays until each host has reported that it does not have
- * the file open. Rule "delete-pending". */
+ * the file open (rule "delete-pending" in ../README.md). */
 #include "core/state/lock.h"
 #include "core/state/node.h"
 #include "machine.h"
@@ -23,7 +23,8 @@ static bool has_other_boot(const struct machine *machine, const struct host_card
 	return false;
 }
 
-/* The join of a dead boot may land late. It has not seen the sessions of the boots after it. Rule "twins". */
+/* Skips the files of sessions whose join the joiner had not seen. etcd may commit the join of a dead boot late, and
+ * that join must not delete the files of later boots (rule "twins" in ../README.md). */
 void delete_pending_reboot(struct machine *machine, const struct session *joiner)
 {
 	const struct host_card *card = &joiner->card;
@@ -49,7 +50,8 @@ static bool has_departed(const struct machine *machine, const struct host_card *
 	return false;
 }
 
-/* Rule "ephemeral". */
+/* The files are only marked here. They are spared if the host joins again before they are deleted (rule "ephemeral"
+ * in ../README.md). */
 void delete_pending_depart(struct machine *machine, const struct session *ended)
 {
 	const struct node *run = node_find(machine->engine, NODE_RUN);
@@ -64,7 +66,8 @@ void delete_pending_depart(struct machine *machine, const struct session *ended)
 	}
 }
 
-/* Returns the card of the boot whose end made a file delete-pending, or NULL if the file has no name. */
+/* Returns the card of the session that created a file, which identifies the boot that the file belongs to. Returns NULL
+ * if the file has no name left, or if that session is unknown. */
 static const struct host_card *boot_of(const struct machine *machine, const struct node *node)
 {
 	const struct session *maker =
@@ -86,7 +89,8 @@ void delete_pending_spare(struct machine *machine, const struct host_card *card)
 	}
 }
 
-/* Returns true if the boot that made a file may still be running. After a restore it gets a TTL to join again. */
+/* Returns true if the boot that created a file may still be running. After a restore of etcd, every boot counts as
+ * running for one TTL, so that it has time to join again. */
 static bool may_be_live(const struct machine *machine, const struct node *node)
 {
 	const struct host_card *boot = rules_of(machine)->twins ? boot_of(machine, node) : NULL;
@@ -135,7 +139,8 @@ bool delete_pending_await(const struct machine *machine, uint64_t settled)
 	return false;
 }
 
-/* A host sends a beat only while its pins are those of its last batch. Rule "delete-pending". */
+/* A beat can serve as a report because a host sends one only while it has the same removed files open as its last batch
+ * listed (rule "delete-pending" in ../README.md). */
 void delete_pending_beat_scan(struct machine *machine, const struct batch *batch)
 {
 	struct pack beat_scan = pack_reader(batch->beat_scan);
@@ -148,7 +153,8 @@ void delete_pending_beat_scan(struct machine *machine, const struct batch *batch
 			session->report.settled = settled;
 }
 
-/* Returns true if a folder has to wait for a delete-pending file in it. Under version 1 of the rules such a folder stays for good. */
+/* Returns true if a folder contains a file that awaits deletion, so that the folder's own deletion must wait. Always
+ * false under version 1 of the rules, where a folder that is not empty is simply kept. */
 static bool awaits_contents(const struct machine *machine, const struct node *folder)
 {
 	if (!rules_of(machine)->departures)
@@ -159,7 +165,7 @@ static bool awaits_contents(const struct machine *machine, const struct node *fo
 	return false;
 }
 
-/* Goes from the last to the first, so that a folder comes after its contents. */
+/* Goes through the list backwards, so that a folder is handled after its contents. */
 void delete_pending_sweep(struct machine *machine)
 {
 	const size_t count = machine->delete_pending.count;

@@ -22,12 +22,12 @@ struct delta {
 	struct checkpoint_ref base;
 };
 
-/* The newest attributes of a file, while a series is read. */
+/* A file's attributes and names as one delta has them. Used while the deltas are loaded. */
 struct image {
 	uint64_t number;
 	struct bytes attributes;
-	size_t delta;        /* 0 is the newest */
-	struct image *child; /* that waits for this folder */
+	size_t delta;        /* which delta has this image; 0 is the newest */
+	struct image *child; /* the image to create after this folder, see path_create() */
 	bool begun;
 };
 
@@ -75,7 +75,8 @@ static void attributes_write(const struct series *series, const struct node *nod
 	}
 }
 
-/* Writes the file of this range. Returns the first range of the next file. */
+/* Writes the file that series::ranges has at index `at`, with all its changed ranges. Returns the index of the next
+ * file's first range. */
 static size_t file_write(
 	const struct machine *machine, size_t at, struct text *scratch, struct pack *pack)
 {
@@ -133,7 +134,8 @@ struct checkpoint_ref delta_base(struct bytes bytes, uint64_t *floor)
 	return !pack.bad && delta.base.count >= *floor ? delta.base : (struct checkpoint_ref){0};
 }
 
-/* Reads the next file, up to its ranges. Returns false after the last one. */
+/* Reads the number and the attributes of a delta's next file, and stops before its ranges. Returns false after the last
+ * file. */
 static bool image_read(struct pack *pack, struct image *image)
 {
 	if (!PACK_UP_TO(pack, image->number, NODE_LAST))
@@ -143,7 +145,7 @@ static bool image_read(struct pack *pack, struct image *image)
 	return !pack->bad;
 }
 
-/* Reads the next range of that file. Returns false after the last one. */
+/* Reads the next changed range of the file that image_read() has just read. Returns false after the last range. */
 static bool range_read(struct pack *pack, struct dirty *range, struct bytes *data)
 {
 	pack_bytes(pack, data);
@@ -152,15 +154,18 @@ static bool range_read(struct pack *pack, struct dirty *range, struct bytes *dat
 	return data->len && !pack->bad;
 }
 
-/* All that is known while a series is read. */
+/* The state of loading a delta and its bases. */
 struct reading {
 	struct machine *machine;
-	ARRAY(struct pack) deltas; /* each at its files, the newest first */
+	ARRAY(struct pack) deltas; /* a reader at the first file of each delta, newest first */
 	ARRAY(struct image) images;
-	uint64_t room; /* for contents: the series has each of their bytes */
+	/* Bytes that may still be allocated for file contents. The deltas contain all those bytes, so their size is the
+	 * limit. */
+	uint64_t room;
 };
 
-/* Adds a delta and its images, and reads past them. The ranges of the newest one still count as changed. */
+/* Adds a delta and the images of its files to `reading`, and moves `pack` past the files. For the newest delta, also
+ * restores series::ranges, since its ranges count as changed until the log says that the delta is stored. */
 static void delta_scan(struct reading *reading, struct pack *pack)
 {
 	struct image image = {.delta = reading->deltas.count};
@@ -182,7 +187,7 @@ static void delta_scan(struct reading *reading, struct pack *pack)
 	pack->bad |= reading->deltas.failed || reading->images.failed || series->ranges.failed;
 }
 
-/* Returns false unless `bases` has exactly the deltas that `last` needs. */
+/* Scans the older deltas that the delta `last` builds on. Returns false unless `bases` has exactly those deltas. */
 static bool bases_scan(struct reading *reading, struct bytes last, struct bytes bases)
 {
 	uint64_t floor = 0;
@@ -217,7 +222,7 @@ static int image_compare(const void *left, const void *right)
 	return a->delta < b->delta ? -1 : a->delta > b->delta;
 }
 
-/* Leaves the newest image of each file that is not gone, by number. */
+/* Sorts the images by file number, and keeps only the newest image of each file. Drops the deleted files. */
 static void images_sift(struct reading *reading)
 {
 	const size_t count = reading->images.count;
@@ -285,7 +290,8 @@ static bool file_create(struct reading *reading, const struct image *image)
 	return node->size == 0 || (node->contents = calloc(1, node->size));
 }
 
-/* Creates a file, after the folders above it. In a cycle the engine misses a folder. */
+/* Creates a file, and before it any folders above it that do not exist yet. If the folders form a cycle, this fails
+ * because the engine does not find the parent of the first one. */
 static bool path_create(struct reading *reading, struct image *image)
 {
 	struct image *top = NULL;
@@ -301,7 +307,8 @@ static bool path_create(struct reading *reading, struct image *image)
 	return true;
 }
 
-/* Adds the further names of a file. Sets its times again, since the engine takes a ctime of 0 for a new file. */
+/* Adds the remaining names (hard links) of a file. Also sets its times again, because the engine treats a record with a
+ * ctime of 0 as a new file, and then sets the times of the file and its folder itself. */
 static bool file_finish(struct engine *engine, const struct image *image)
 {
 	struct node *node = node_find(engine, image->number);
@@ -319,7 +326,7 @@ static bool file_finish(struct engine *engine, const struct image *image)
 	return !names.bad;
 }
 
-/* Copies the ranges of a delta into the files, as far as those still reach. */
+/* Copies the ranges of a delta into the files. Skips deleted files, and the bytes beyond a file's final size. */
 static void contents_fill(struct engine *engine, struct pack pack)
 {
 	struct image image = {0};

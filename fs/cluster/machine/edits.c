@@ -8,7 +8,7 @@
 #include "core/state/node.h"
 #include "machine.h"
 
-/* Gives contents of `had` bytes another size. Returns false if there is no memory. */
+/* Resizes a file's contents from `had` to `size` bytes, and zeroes the new bytes. Returns false if out of memory. */
 static bool contents_resize(struct machine *machine, struct node *node, uint64_t had, uint64_t size)
 {
 	char *contents = size < SIZE_MAX ? realloc(node->contents, size + 1) : NULL;
@@ -23,7 +23,8 @@ static bool contents_resize(struct machine *machine, struct node *node, uint64_t
 	return true;
 }
 
-/* Returns the file that loses a name by a change and must outlive it, or NULL. */
+/* Returns the file that loses a name through a removal or a rename, if the file must be kept because a host may have it
+ * open. That applies to regular files, and to anything that already awaits deletion. Otherwise returns NULL. */
 static struct node *loser_of(
 	const struct machine *machine, enum record_kind kind, const struct change *change)
 {
@@ -70,7 +71,8 @@ struct outcome file_change_apply(struct machine *machine, struct proposal *propo
 	return outcome;
 }
 
-/* Notes a write, or a truncation to `from`. The zeros of a hole are work for a checkpoint, although no batch has them. */
+/* Records a write of `len` bytes at `from`, or a truncation to `from`, for the next checkpoint. A hole before `from`
+ * counts as extra work, because the checkpoint must store its zeros although no batch contains them. */
 static void edit_note(struct machine *machine, const struct node *node, uint64_t from, size_t len)
 {
 	const uint64_t hole = from > node->size ? from - node->size : 0;
@@ -101,8 +103,9 @@ static enum err contents_edit(
 		return ERR_NO_MEMORY;
 	edit_note(machine, node, span.from, proposal->data.len);
 	memcpy(node->contents + span.from, proposal->data.data, proposal->data.len);
-	if (node->delete_pending &&
-		!node_is_nameless(node)) { /* a live process takes a stale PID file over */
+	/* A write cancels the deletion of a file that still has a name, as when a live process takes over a stale PID
+	 * file. The writer then counts as the file's creator. */
+	if (node->delete_pending && !node_is_nameless(node)) {
 		node->delete_pending = SPARED;
 		node->maker = who->process;
 		node->patron = (struct process_id){0};
@@ -118,7 +121,8 @@ struct outcome file_edit_apply(struct machine *machine, struct proposal *proposa
 
 	if (!node || node->type != NODE_FILE)
 		return (struct outcome){.err = ERR_LOST};
-	/* The sender has to report again whether the file is open. */
+	/* If the file awaits deletion, mark it anew, so that the sender has to report again whether it has the file
+	 * open. */
 	if (node->delete_pending && node->delete_pending != SPARED)
 		delete_pending_mark(machine, node);
 	return (struct outcome){

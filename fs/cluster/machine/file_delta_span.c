@@ -5,7 +5,7 @@
 #include "core/state/node.h"
 #include "machine.h"
 
-#define LEAST_SUMMED 4096 /* bytes; a smaller file is hashed anew */
+#define LEAST_SUMMED 4096 /* a file with fewer bytes gets no cached checksum */
 
 static int order_of(uint64_t a, uint64_t b)
 {

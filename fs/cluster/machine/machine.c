@@ -8,7 +8,8 @@
 
 #define HISTORY_FACTOR 0x9e3779b97f4a7c15 /* any large odd number */
 
-#define WORK_BATCH 2048 /* bytes that a batch counts for, beyond its own */
+/* Each batch counts towards the next checkpoint with its own size plus this many bytes. */
+#define WORK_BATCH 2048
 
 struct machine *machine_create(void)
 {
@@ -56,7 +57,8 @@ static const struct pending_break *pending_break_find(const struct machine *mach
 	return NULL;
 }
 
-/* Rule "tell-first". */
+/* Applies a request to break a hold, and records it as pending. The hold does not end yet: the holder's host first
+ * notifies the process, and then commits the end (rule "tell-first" in ../README.md). */
 static struct outcome break_apply(struct machine *machine, struct event *event)
 {
 	const struct outcome outcome = machine_step(machine, event);
@@ -82,7 +84,9 @@ static struct outcome yield_apply(struct machine *machine, struct event *event)
 	return machine_step(machine, event);
 }
 
-/* A jump may end just below the next epoch, so that one is skipped too. Rule "restore". */
+/* Applies an import. If that makes the tokens jump, also raises the epoch, so that the tokens after a later restore are
+ * higher still. The jump may end just below the next range of EPOCH_TOKENS tokens, so that range is skipped too
+ * (rule "restore" in ../README.md). */
 static struct outcome import_step(struct machine *machine, struct event *event)
 {
 	const uint64_t before = machine_next_token(machine);
@@ -106,7 +110,8 @@ static void pending_breaks_prune(struct machine *machine)
 	machine->pending_breaks.count = left;
 }
 
-/* Returns true if a host may act on a claim by its id. A lease belongs to no host. */
+/* Returns true if `host` may act on the claim `id`. A host may act only on its own claims and on leases, which belong
+ * to no host. An `id` of 0 names no claim, and is always allowed. */
 static bool may_touch(const struct machine *machine, uint32_t host, uint64_t id)
 {
 	struct record hold;
@@ -136,7 +141,7 @@ static struct outcome command_apply(
 	}
 }
 
-/* Returns true if an event may begin a TTL or a timeout. Members that its kind does not have are 0. */
+/* Returns true if an event may begin a TTL or a timeout. event::ttl_ms is 0 in the kinds of event that have no TTL. */
 static bool begins_term(const struct event *event)
 {
 	const struct spec *spec = event->spec;
@@ -146,7 +151,8 @@ static bool begins_term(const struct event *event)
 	return spec->ttl_ms != TIME_NONE || (spec->timeout_ms && spec->timeout_ms != TIME_NONE);
 }
 
-/* After a restore, a process may have a file open whose number is still to be given out. */
+/* Passes a request for a lock or a lease to the engine, unless the engine already has that claim. Fails a lock on a
+ * file whose number has not been given out yet. After a restore of etcd, a process may have such a file open. */
 static void claim_apply(struct machine *machine, uint32_t host, struct proposal *proposal)
 {
 	struct event *event = &proposal->event;
@@ -161,8 +167,8 @@ static void claim_apply(struct machine *machine, uint32_t host, struct proposal 
 		machine_step(machine, event);
 }
 
-/* Returns true if an earlier session of the same mount was granted this very request for a lease, and has missed that.
- * Rule "lease-again". */
+/* Returns true if this request for a lease was already granted to an earlier session of the same mount. The host has
+ * then missed the grant, and has sent the request again with the same ticket (rule "lease-again" in ../README.md). */
 static bool is_repeated(
 	const struct machine *machine, uint32_t host, const struct proposal *proposal)
 {
@@ -196,7 +202,8 @@ static void proposal_apply(struct machine *machine, uint32_t host, struct bytes 
 			machine, host, proposal.ticket, command_apply(machine, &proposal, &room));
 }
 
-/* Requests come before deadlines, since they were made before the batch's time. */
+/* Applies a batch's proposals, ends the session that the batch ends, if any, and then handles what has expired. The
+ * proposals come before the expiries because they were made before the batch's time. */
 static void batch_apply(struct machine *machine, struct session *sender, const struct batch *batch)
 {
 	struct pack proposals = pack_reader(batch->proposals);

@@ -12,7 +12,7 @@
 #include "core/state/node.h"
 #include "rules.h"
 
-/* The parts of an event. */
+/* Flags for the groups of fields that an encoded proposal can have. See parts_pack(). */
 enum {
 	WHO = 1,
 	CLAIM = 2,
@@ -35,12 +35,12 @@ enum {
 	MOUNT = 262144
 };
 
-/* The events that a host may propose. A row's place is its number in the log, so new ones go last. An older host
- * refuses a row that it lacks, and so does this one under that host's rules. */
+/* The forms in which a host may propose an event. The log identifies a form by its index, so new rows go last. An older
+ * host refuses a form that it does not know, so this host also refuses that form while the older rules are in force. */
 static const struct form {
 	enum event_kind kind;
 	unsigned parts;
-	uint32_t rules; /* the version that added it, if that is not the first */
+	uint32_t rules; /* the version of the rules that added this form; 0 for version 1 */
 } forms[] = {
 	{.kind = EVENT_TICK, .parts = 0},
 	{.kind = EVENT_ACQUIRE, .parts = WHO | SPEC | LOCKER | FAMILY},
@@ -89,7 +89,8 @@ static bool has_range(const struct event *event)
 		(event->locker.start || event->locker.tail);
 }
 
-/* Rule "labels". */
+/* Returns true if `name` is a freeze with a label or of a prefix. Those need version 5 of the rules (rule "labels"
+ * in ../README.md). */
 static bool is_new_freeze(const char *name)
 {
 	struct freeze_key key;
@@ -99,7 +100,8 @@ static bool is_new_freeze(const char *name)
 
 uint32_t event_rules(const struct event *event)
 {
-	if (event_is_claim(event) && event->spec->retry_ms) /* Rule "retry". */
+	/* The option `retry` needs version 4 (rule "retry" in ../README.md). */
+	if (event_is_claim(event) && event->spec->retry_ms)
 		return 4;
 	if (event_is_claim(event) && event->spec->take > 1)
 		return 3;
@@ -113,8 +115,9 @@ uint32_t event_rules(const struct event *event)
 	case EVENT_FREEZE: return is_new_freeze(event->name) ? 5 : 1;
 	case EVENT_REASON: return 5;
 	case EVENT_FORGET: return strstr(event->name, JOB_USER) ? 6 : 5;
+	/* Early outcomes and acknowledgements need version 6 (rule "trouble" in ../README.md). */
 	case EVENT_OUTCOME:
-	case EVENT_ACK: return 6; /* Rule "trouble". */
+	case EVENT_ACK: return 6;
 	case EVENT_CHANGE:
 		return event->change->at.folder == NODE_DECLARED ||
 				event->change->to.folder == NODE_DECLARED
@@ -124,7 +127,7 @@ uint32_t event_rules(const struct event *event)
 	}
 }
 
-/* Returns the oldest row that can carry an event, or FORMS. */
+/* Returns the index of the first row of `forms` that can encode the event, or FORMS if there is none. */
 static size_t form_of(const struct event *event)
 {
 	const enum event_kind kind = event->kind == EVENT_CATCH_UP ? EVENT_TICK : event->kind;
@@ -138,7 +141,7 @@ static size_t form_of(const struct event *event)
 	return form;
 }
 
-/* TIME_NONE is written as 0. */
+/* Encodes or decodes a duration. It is stored plus 1, so that TIME_NONE becomes 0. */
 static void duration_pack(struct pack *pack, uint64_t *ms)
 {
 	*ms = pack_number(pack, *ms + 1, DURATION_MAX_MS + 1) - 1;
@@ -314,7 +317,8 @@ static void parts_pack(
 	lists_pack(pack, parts, event, room);
 }
 
-/* Rule "rights". */
+/* Encodes or decodes what the sender's host knows about the caller's right to use a lock, such as membership of a Unix
+ * group (rule "rights" in ../README.md). */
 static void rights_pack(struct pack *pack, struct actor *who)
 {
 	PACK(pack, who->barred);
@@ -323,13 +327,16 @@ static void rights_pack(struct pack *pack, struct actor *who)
 	PACK(pack, who->group.gid);
 }
 
-/* Returns true if the next member of a tail is there. A writer leaves out those at the end that are not `set`. */
+/* Returns true if the next optional field at the end of a proposal is present. When writing, `set` decides, and must be
+ * true if this field or a later one has a value. When reading, the field is present if bytes are left. */
 static bool tail_has(const struct pack *pack, bool set)
 {
 	return pack->out ? set : pack_has_more(pack);
 }
 
-/* Packs the members that earlier versions skip, as far as these rules know them. Rules "job-outcome", "jobs" and "trouble". */
+/* Encodes or decodes the optional fields at the end of a proposal, which later versions have added. Skips the fields
+ * that `rules` does not know, as an older host would (rule "job-outcome", and rules "jobs" and "trouble"
+ * in ../README.md). */
 static void tail_pack(struct pack *pack, const struct form *form, const struct rules *rules,
 	struct event *event, struct proposal_room *room)
 {
@@ -357,7 +364,8 @@ static void string_copy(char *to, size_t room, const char *from)
 	*(char *)mempcpy(to, from ? from : "", from ? strnlen(from, room - 1) : 0) = '\0';
 }
 
-/* Copies what an event points to. */
+/* Copies the structs, strings and lists that `event` points to into `room`. Cuts off strings and lists that are too
+ * long. */
 static void room_fill(struct proposal_room *room, struct event *event)
 {
 	if (event->spec)
@@ -395,7 +403,8 @@ void proposal_write(const struct proposal *proposal, struct text *out)
 	tail_pack(&pack, &forms[form], rules_row(RULES), &copy.event, &room);
 }
 
-/* Returns true if the state that an event leads to can be saved and loaded again. */
+/* Returns true if a decoded event's fields are valid together. An invalid event could lead to a state that cannot be
+ * saved in a checkpoint and loaded again. */
 static bool event_ok(const struct event *event)
 {
 	const struct spec *spec = event->spec;
@@ -428,7 +437,9 @@ static bool event_ok(const struct event *event)
 	}
 }
 
-/* Rules "host-number", "versions", "take" and "job-outcome". */
+/* Marks each process in the event with the sender's host number (rule "host-number" in ../README.md). Refuses a form
+ * that is newer than `rules`, such as a claim on several slots under version 2. Appended fields that are newer, such as
+ * a job's outcome, are only skipped (rules "versions" and "take", and rule "job-outcome"). */
 bool proposal_read(struct bytes bytes, uint32_t host, uint32_t rules, struct proposal *proposal,
 	struct proposal_room *room)
 {
@@ -455,7 +466,8 @@ bool proposal_read(struct bytes bytes, uint32_t host, uint32_t rules, struct pro
 	for (size_t i = 0; i < event->relatives; i++)
 		room->family[i].host = host;
 	if (event->kind == EVENT_LEASE_TAKE && !(form->parts & TERMS))
-		room->spec.timeout_ms = 0; /* such a lease never waits, whatever it says */
+		/* A lease in the form of version 1 never waits, whatever timeout it has. */
+		room->spec.timeout_ms = 0;
 	if (((form->parts & TTL) && event->ttl_ms == 0) ||
 		(event_is_claim(event) && room->spec.ttl_ms == 0))
 		return false;

@@ -8,13 +8,15 @@
 #include "core/state/node.h"
 #include "machine.h"
 
-#define KEEP_NS (60000 * MS)         /* a session is remembered so long after its end, */
-#define KEEP_LAST_NS (86400000 * MS) /* and the last one of a host so long, for the status */
-#define PRUNE_SHARE 32               /* a join pays for checking about so many ended sessions */
+#define KEEP_NS (60000 * MS) /* how long a session is remembered after its end */
+/* How long a host's last session may stay in the table after its end, for the status. */
+#define KEEP_LAST_NS (86400000 * MS)
+/* Pruning runs so rarely that it checks roughly this many ended sessions per join, see prune_is_due(). */
+#define PRUNE_SHARE 32
 
 uint64_t gone_horizon(const struct machine *machine, bool superseded)
 {
-	uint64_t latest[GONE_KEPT] = {0}; /* the least first */
+	uint64_t latest[GONE_KEPT] = {0}; /* in ascending order */
 
 	sessions_all(session, machine) {
 		size_t at = 0;
@@ -37,7 +39,8 @@ static void session_use(void *machine, uint32_t number)
 		session->in_use = true;
 }
 
-/* Marks the sessions whose name a line that is still to come will have. */
+/* Marks as in use the sessions whose host name a future audit line needs: those with a pending break, or with writes or
+ * denials that are not logged yet. */
 static void authors_use(struct machine *machine)
 {
 	array_each(pending, &machine->pending_breaks)
@@ -49,8 +52,8 @@ static void authors_use(struct machine *machine)
 	denials_hosts(machine->engine, session_use, machine);
 }
 
-/* Returns true if the host of a session lives, or has left something behind. Its last session then tells a clone from a
- * reboot. */
+/* Returns true if the host of the session `last` has a live session, or one that is still in use, for example by a
+ * lease or a file. The cluster then needs the host's last session to tell a clone from a reboot. */
 static bool host_matters(const struct machine *machine, const struct session *last)
 {
 	sessions_with(session, machine, BY_HOST, last->card.id)
@@ -60,7 +63,9 @@ static bool host_matters(const struct machine *machine, const struct session *la
 	return false;
 }
 
-/* `horizons` has gone_horizon() of the last sessions of hosts, and of the others. Rule "tombstone". */
+/* Returns true if a session stays in the table. An ended session that is not in use stays for a limited time, and only
+ * if it is among the latest to end, or is the last session of a host that still matters (rule "tombstone"
+ * in ../README.md). `horizons` has the results of gone_horizon(), indexed by its argument `superseded`. */
 static bool session_stays(
 	const struct machine *machine, const struct session *session, const uint64_t horizons[2])
 {
@@ -126,7 +131,8 @@ unsigned tombstones_count(const struct machine *machine, uint64_t joined, uint64
 	return count;
 }
 
-/* Files and leases can keep many ended sessions in the table. Only some joins prune it then. */
+/* Returns true if the current join should prune the session table. Files and leases can keep many ended sessions in the
+ * table, which makes pruning slow. The more there are, the fewer joins prune. */
 static bool prune_is_due(const struct machine *machine)
 {
 	size_t ended = machine->sessions.count, period = 1;

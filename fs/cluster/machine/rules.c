@@ -1,4 +1,5 @@
-/* Lists the features of each version of the cluster's protocol. See rules.h, and the rule "version-2". */
+/* Lists the features of each version of the cluster's protocol. See rules.h, and the rule "version-2" in
+ * ../README.md. */
 #include "core/rules/hosts.h"
 #include "machine.h"
 

@@ -6,12 +6,17 @@
 #include "core/state/node.h"
 #include "machine.h"
 
-#define DELTAS 4       /* in machine::checkpoint_work */
-#define FILE_COST 256  /* bytes that a file counts for, without its contents */
-#define FILE_WORK 512  /* writing its attributes takes about as long as writing so many bytes */
-#define CLAIM_WORK 512 /* each delta has all claims, so they put the next one off */
-#define DELTA_PART 64  /* of machine::checkpoint_work; reading one more delta costs as much */
-#define CROWD 64       /* each further session counts as a claim */
+/* The basic distance between two deltas is machine::checkpoint_work / DELTAS. */
+#define DELTAS 4
+#define FILE_COST 256 /* estimated bytes of a file in a delta, without its contents */
+/* Storing a file's attributes takes about as long as storing this many bytes. */
+#define FILE_WORK 512
+/* Each claim delays the next delta by this many bytes of log, because every delta contains all claims. */
+#define CLAIM_WORK 512
+/* Reading one more delta in a load costs as much as machine::checkpoint_work / DELTA_PART bytes. */
+#define DELTA_PART 64
+/* Each session beyond this number delays the next delta as much as a claim does. */
+#define CROWD 64
 #define COMPACT_NS (60000 * MS)
 #define REACH_NS (300000 * MS)
 
@@ -48,7 +53,8 @@ void series_touch(struct machine *machine, uint64_t number, uint64_t from, uint6
 		range_add(machine, (struct dirty){number, from, to});
 }
 
-/* Each delta has the times of run/ and files/ themselves. */
+/* Marks a file's attributes and names as changed. Skips the fixed folders such as run/ and files/, since every delta
+ * has their times anyway. */
 static void attributes_touch(struct machine *machine, uint64_t number)
 {
 	if (number >= NODE_FIRST)
@@ -83,7 +89,8 @@ void series_note(struct machine *machine, const struct record *record)
 		!file_delta_span_stamp(&machine->series, change->node, stamp_now(machine));
 }
 
-/* Each delta has all sessions too, and files may keep thousands of ended ones in the table. */
+/* Returns by how many bytes of log the session table delays the next delta. Every delta contains all sessions, and
+ * files may keep thousands of ended ones in the table. */
 static uint64_t sessions_work(const struct machine *machine)
 {
 	const size_t count = machine->sessions.count;
@@ -91,7 +98,8 @@ static uint64_t sessions_work(const struct machine *machine)
 	return count > CROWD ? (count - CROWD) * CLAIM_WORK : 0;
 }
 
-/* Each delta has all records of jobs too. The bound keeps the log between two deltas within etcd's quota. */
+/* Returns by how many bytes of log the records of jobs delay the next delta, which has to contain them all. The result
+ * is capped, so that the log between two deltas stays within etcd's quota. */
 static uint64_t jobs_work(const struct machine *machine)
 {
 	const uint64_t count = MIN(used_of(machine, LIMIT_JOBS), 2 * JOBS_OF_ALL);
@@ -99,8 +107,9 @@ static uint64_t jobs_work(const struct machine *machine)
 	return machine->checkpoint_work * count / JOBS_OF_ALL;
 }
 
-/* A delta that is not stored yet gets time in proportion to its size. Otherwise the next one could always overtake it.
- * Growing files put it off too: it would only copy what the log has, and much of that is gone again soon. */
+/* While the last delta is not stored yet, the distance grows with its size. Otherwise the next delta could always
+ * become due before that one is stored. Growth of the files adds to the distance too, because a delta would only copy
+ * data that the log already has, and much of that data is soon deleted again. */
 uint64_t series_distance(const struct machine *machine)
 {
 	const uint64_t pending = machine->series.pending;
@@ -137,7 +146,8 @@ static void range_clip(struct machine *machine, struct dirty *range)
 		range->from = range->to = 0;
 }
 
-/* Sorts the ranges, and joins those that touch. */
+/* Sorts the changed ranges, and merges those that overlap or touch. Sets series::sealed to their number, and
+ * series::pending to the estimated size of the delta. */
 static void ranges_merge(struct machine *machine)
 {
 	struct series *series = &machine->series;
@@ -174,8 +184,8 @@ static void all_take(struct machine *machine)
 	}
 }
 
-/* Takes up to `most` bytes of a file along, from its end, since all that is appended later counts as changed anyway. Returns
- * the work of that. */
+/* Adds up to `most` bytes of an old file to the next delta, and returns the cost in bytes. A large file is spread over
+ * several deltas, starting from its end, since anything appended later counts as changed anyway. */
 static uint64_t file_take(struct machine *machine, const struct node *node, uint64_t most)
 {
 	struct series *series = &machine->series;
@@ -196,7 +206,9 @@ static uint64_t file_take(struct machine *machine, const struct node *node, uint
 	return to - from + FILE_WORK;
 }
 
-/* Takes the oldest files along while the series costs much more than the files do. Rule "floor". */
+/* Stores the oldest files again in the next delta, so that a load needs fewer old deltas. Does so only while the deltas
+ * to load are more than twice the size of the files plus machine::checkpoint_work, and adds only about as many bytes as
+ * the work since the last checkpoint (rule "floor" in ../README.md). */
 static void oldest_take(struct machine *machine)
 {
 	const uint64_t allowed = 2 * files_cost(machine) + machine->checkpoint_work;
@@ -209,7 +221,8 @@ static void oldest_take(struct machine *machine)
 		taken += file_take(machine, node_find(machine->engine, span->number), most - taken);
 }
 
-/* Rule "delta". */
+/* A delta normally has the changed ranges of files, plus some of the oldest files. The first delta has no base, so it
+ * has all files (rule "delta" in ../README.md). */
 void series_seal(struct machine *machine, bool whole)
 {
 	struct series *series = &machine->series;
@@ -227,7 +240,8 @@ void series_seal(struct machine *machine, bool whole)
 	series->files = files_cost(machine);
 }
 
-/* Rule "delta". */
+/* The stored delta becomes the base of the next one, so its ranges no longer count as changed (rule "delta"
+ * in ../README.md). */
 void series_store(struct machine *machine, const struct checkpoint_ref *mark)
 {
 	struct series *series = &machine->series;
@@ -253,7 +267,8 @@ const struct stored *series_base(const struct series *series)
 	return count ? &series->stored.at[count - 1] : NULL;
 }
 
-/* Large files take long to load, and the log has to be there afterwards. Rule "floor". */
+/* The distance grows with the size of the files. Large files take long to load, and the batches after the checkpoint
+ * must still be in etcd afterwards (rule "floor" in ../README.md). */
 const struct stored *series_behind(const struct machine *machine, enum reach reach)
 {
 	const struct series *series = &machine->series;
@@ -269,7 +284,9 @@ const struct stored *series_behind(const struct machine *machine, enum reach rea
 	return NULL;
 }
 
-/* A compaction reads all keys of etcd, and large files make those many. Rule "confirmed-checkpoint". */
+/* A compaction is due after COMPACT_NS, or after an amount of work that grows with the size of the files. That is
+ * because a compaction reads all keys of etcd, and large files need many keys (rule "confirmed-checkpoint"
+ * in ../README.md). */
 bool series_compacts(const struct machine *machine)
 {
 	const struct stored *base = series_base(&machine->series);
