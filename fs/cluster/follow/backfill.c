@@ -10,8 +10,9 @@
  * its hash. */
 #include "fs/cluster/follow/state.h"
 
-#define FIRST_PAGE 16        /* entries */
-#define PAGE_BYTES (1 << 20) /* about; etcd limits only the number of keys */
+#define FIRST_PAGE 16 /* number of entries to ask for in the first page */
+/* The size that a page should have. It is only a target, because etcd can limit only the number of keys. */
+#define PAGE_BYTES (1 << 20)
 
 void backfill_drop(struct cluster *cluster)
 {
@@ -34,7 +35,8 @@ void backfill_begin(struct cluster *cluster, int64_t revision)
 	retry_call_begin(cluster, &backfill->retry_call, 0);
 }
 
-/* Rule "search". */
+/* The retry looks for the checkpoint's last batch by its hash, in case that batch is not at the revision that the
+ * checkpoint names (rule "search" in ../README.md). */
 void backfill_fail(struct cluster *cluster)
 {
 	struct backfill *backfill = &cluster->follower->backfill;
@@ -51,7 +53,8 @@ void backfill_fail(struct cluster *cluster)
 	}
 }
 
-/* Applies the entries, unless one of them makes the host load again or leave. */
+/* Applies the fetched batches, and then starts a watch for the later ones. Stops early if a batch makes the host reload
+ * the state or leave the cluster. */
 static void backfill_apply(struct cluster *cluster)
 {
 	struct backfill *backfill = &cluster->follower->backfill;
@@ -73,7 +76,7 @@ static void backfill_apply(struct cluster *cluster)
 		watch_after(cluster, backfill->revision);
 }
 
-/* Asks for the entries from a revision on. */
+/* Schedules the read of one page: up to `limit` entries, from the etcd revision `revision` on. */
 static void page_begin(struct cluster *cluster, int64_t revision, size_t limit)
 {
 	struct backfill *backfill = &cluster->follower->backfill;
@@ -102,7 +105,9 @@ static void end_take(struct cluster *cluster, const struct etcd_reply *reply)
 		backfill_fail(cluster);
 }
 
-/* Returns false if the first entry is not the last batch of the machine. A search skips those before that one. */
+/* Adds one entry to the fetched batches. If the machine has applied any batch, the first entry is not added but
+ * compared with the last of those, and the result is false if they differ. A search instead skips entries until it
+ * finds that batch by its hash. */
 static bool entry_take(struct cluster *cluster, const struct etcd_item *item)
 {
 	struct backfill *backfill = &cluster->follower->backfill;
@@ -129,7 +134,8 @@ static bool entry_take(struct cluster *cluster, const struct etcd_item *item)
 	return true;
 }
 
-/* Rule "entries". */
+/* Handles one page of entries, and asks for the next page until the log's end is reached. Then applies the batches, but
+ * only if their number and the last hash match the key "log" (rule "entries" in ../README.md). */
 static void page_take(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	struct backfill *backfill = &cluster->follower->backfill;
@@ -155,7 +161,7 @@ static void page_take(struct cluster *cluster, const struct etcd_reply *reply)
 
 void backfill_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
-	if (reply->result != ETCD_OK) { /* another compaction */
+	if (reply->result != ETCD_OK) { /* etcd was compacted again */
 		backfill_drop(cluster);
 		watch_restart(cluster, reply->member);
 	} else if (cluster->follower->backfill.limit) {

@@ -11,12 +11,15 @@
 
 #include "fs/cluster/follow/state.h"
 
-#define KEYS_PAGE 256            /* etcd loads the values of a page, although it sends none */
-#define FIRST_WINDOW (128 << 10) /* bytes */
-#define WINDOW (512 << 10)       /* at most, since a beat's reply waits behind them */
-#define SLOW_READS 5             /* a read is slow if the TTL has time for fewer */
+/* Number of keys to list in one call. It is limited because etcd loads their values too, although it sends none. */
+#define KEYS_PAGE 256
+#define FIRST_WINDOW (128 << 10) /* initial value of fetch::window, in bytes */
+/* The largest value of fetch::window. It is limited because the reply to a beat has to wait behind the requested
+ * bytes. */
+#define WINDOW (512 << 10)
+#define SLOW_READS 5 /* a read is slow if it takes longer than TTL / SLOW_READS */
 
-/* Returns the read that has `older` reads before it. */
+/* Returns the pending read at position `older` in the ring buffer, where 0 is the oldest. */
 static struct part_read *read_at(struct fetch *fetch, unsigned older)
 {
 	assert(older < FETCH_READS);
@@ -45,14 +48,15 @@ void fetch_begin(struct cluster *cluster, const struct checkpoint_ref *mark)
 	retry_call_begin(cluster, &fetch->listing, 0);
 }
 
-/* Reads a key as part_key() writes it. Returns false if it is another key. */
+/* Parses a key that part_key() has written. Returns false for any other key. */
 static bool part_parse(const char *key, struct part *part)
 {
 	return sscanf(strrchr(key, '/'), "/%16" SCNx64 ".%16" SCNx64 ".%18" SCNu64 ".%18" SCNu64,
 		       &part->count, &part->hash, &part->size, &part->offset) == 4;
 }
 
-/* The part to read first comes last. */
+/* Orders the parts for qsort(). fetch::unread is consumed from its end, so the first part of the newest checkpoint
+ * sorts last. */
 static int part_compare(const void *left, const void *right)
 {
 	const struct part *a = left, *b = right;
@@ -62,7 +66,7 @@ static int part_compare(const void *left, const void *right)
 	return (a->offset < b->offset) - (a->offset > b->offset);
 }
 
-/* Returns true if a part belongs to the checkpoint in hand, or may belong to one of its bases. */
+/* Returns true if a part belongs to the checkpoint that is being assembled, or may belong to one of its bases. */
 static bool part_is_wanted(const struct fetch *fetch, const struct part *part)
 {
 	const struct checkpoint_ref *piece = &fetch->piece;
@@ -72,7 +76,9 @@ static bool part_is_wanted(const struct fetch *fetch, const struct part *part)
 	return part->count < piece->count && part->count >= fetch->floor;
 }
 
-/* Begins reads until the window is full. A part counts with its largest size. Rule "load-beat". */
+/* Starts reads of parts until the requested bytes fill the window. The window keeps a beat's reply from waiting behind
+ * too much data (rule "load-beat" in ../README.md). Returns FETCH_DAMAGED if no read is pending, since a needed part is
+ * then missing. */
 static enum fetch_state reads_begin(struct cluster *cluster)
 {
 	struct fetch *fetch = &cluster->follower->fetch;
@@ -117,7 +123,8 @@ static enum fetch_state keys_take(struct cluster *cluster, const struct etcd_rep
 	return reads_begin(cluster);
 }
 
-/* Appends the next part in order. After the last part of a checkpoint, turns to its base. */
+/* Appends a part to the checkpoint that is being assembled. After its last part, verifies the checkpoint's size and
+ * hash, and moves on to its base. */
 static enum fetch_state part_take(struct fetch *fetch, const struct part_read *read)
 {
 	if (!part_is_wanted(fetch, &read->part))
@@ -139,7 +146,8 @@ static enum fetch_state part_take(struct fetch *fetch, const struct part_read *r
 	return fetch->piece.count ? FETCH_BUSY : FETCH_DONE;
 }
 
-/* Takes the parts that have arrived, up to the first that has not. */
+/* Consumes the finished reads in order, up to the first one that is still pending. Then starts further reads if the
+ * fetch is not over. */
 static enum fetch_state reads_end(struct cluster *cluster)
 {
 	struct fetch *fetch = &cluster->follower->fetch;
@@ -158,7 +166,8 @@ static enum fetch_state reads_end(struct cluster *cluster)
 	return state == FETCH_BUSY ? reads_begin(cluster) : state;
 }
 
-/* The window doubles in each round trip. On a slow link it shrinks, down to one part, so that beats still get through. */
+/* Adjusts the window after a read. A quick read adds its size, so the window doubles in each round trip. A slow read
+ * halves it, down to one part at a time, so that beats still get through on a slow link. */
 static void window_adapt(struct cluster *cluster, const struct part_read *read)
 {
 	struct fetch *fetch = &cluster->follower->fetch;
@@ -185,7 +194,8 @@ bool fetch_awaits(struct cluster *cluster, uint64_t id)
 	return id == fetch->listing.id || read_find(fetch, id);
 }
 
-/* The reads share one link, so none is repeated while the bytes of another move. */
+/* Postpones the retries of all reads that were sent. Called when data arrives for any call of the fetch, because the
+ * reads share one link and the other replies may be queued behind that data. */
 static void reads_defer(struct cluster *cluster)
 {
 	struct fetch *fetch = &cluster->follower->fetch;

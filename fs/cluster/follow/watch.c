@@ -5,10 +5,11 @@
  * waits, the host sends a probe to see whether the log has grown. */
 #include "fs/cluster/follow/state.h"
 
-#define BUSY_NS (1000 * MS)    /* a large event may stall for so long */
-#define SLOW_NS (50 * MS)      /* a watch may be so much slower than a probe */
-#define START_NS (300 * MS)    /* or so much at its start: etcd serves old revisions every 100 ms */
-#define LARGE_BYTES (64 << 10) /* a batch that is costly to repeat */
+#define BUSY_NS (1000 * MS) /* how long a large event may stall before the watch is replaced */
+#define SLOW_NS (50 * MS)   /* how long a watch may lag behind a probe */
+/* How long a new watch may lag behind a probe. This is longer because etcd delivers old revisions only every 100 ms. */
+#define START_NS (300 * MS)
+#define LARGE_BYTES (64 << 10) /* a batch above this size is costly to send again */
 
 static void watch_again(struct cluster *cluster, unsigned member, uint64_t delay_ns)
 {
@@ -66,7 +67,9 @@ static void watch_fail(struct cluster *cluster, const struct etcd_reply *reply)
 		watch_again(cluster, reply->member + 1, wait_ns);
 }
 
-/* A new watch would have to fetch the event again. It may be this host's own batch, with the reply behind it. */
+/* Keeps the watch from being replaced while a large event arrives, since a new watch would have to fetch the event
+ * again. Also postpones resending a large batch of this host: the event may be that batch, with etcd's reply queued
+ * behind it. */
 static void watch_spare(struct cluster *cluster)
 {
 	struct watch *watch = &cluster->follower->watch;
@@ -78,7 +81,9 @@ static void watch_spare(struct cluster *cluster)
 		commit_defer(cluster);
 }
 
-/* Takes an event of the log's key. Rule "serial". */
+/* Handles an event of the key "log". A new watch first repeats the last applied batch, which is only compared. Each
+ * later event must have the next batch number, or the watch is restarted (rule "serial" in ../README.md). If the event
+ * has only a hash, the batch itself follows in another event. */
 static void log_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	struct watch *watch = &cluster->follower->watch;
@@ -124,7 +129,8 @@ void watch_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		follow_take(cluster, (struct bytes){reply->value, reply->len}, announced, true);
 }
 
-/* A probe at this member has found a batch that the watch has not brought. The watch begins anew unless it does so soon. */
+/* Schedules a new watch, because a probe at `member` has found a batch that the watch has not delivered. The new watch
+ * is cancelled if the current one delivers an event in time. */
 static void watch_doubt(struct cluster *cluster, unsigned member)
 {
 	const struct watch *watch = &cluster->follower->watch;
@@ -132,7 +138,8 @@ static void watch_doubt(struct cluster *cluster, unsigned member)
 	const bool starting = tries > 0 || cluster->follower->load.machine;
 	uint64_t wait_ns = starting ? START_NS * (tries ? tries : 1) : SLOW_NS;
 
-	if (!watch->id && watch->waited_ns) { /* its backoff can end */
+	/* The watch has failed and is backing off. etcd answers again, so cut the wait short. */
+	if (!watch->id && watch->waited_ns) {
 		watch_again(cluster, member, REPEAT_NS);
 		return;
 	}
@@ -152,13 +159,14 @@ void probe_receive(struct cluster *cluster, const struct etcd_reply *reply)
 
 	watch->heard_ns = cluster->now.boot_ns;
 	join_probed(cluster, count);
-	if (reply->len == 0) /* see probe_send() */
+	if (reply->len == 0) /* the probe may omit the value, see probe_send() */
 		end.hash = machine->last;
 	if (count < watch->probed || (count == machine->count && !log_ends_with(end, machine))) {
 		load_begin(cluster, SLOW_NS);
 		return;
 	}
-	/* The watch would wait for a revision that etcd has not reached. */
+	/* The log has more batches, yet its revision is not above that of the last applied batch. The watch would not
+	 * deliver them, since it waits for a revision that etcd has not reached. */
 	if (count > machine->count && end.revision <= machine->revision &&
 		!cluster->follower->backfill.retry_call.id) {
 		backfill_fail(cluster);
@@ -173,7 +181,8 @@ void probe_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	}
 }
 
-/* `verified`: the last batch is known to be the log's newest at this revision, so the watch begins after it. */
+/* Starts a watch at `revision`, so that it first repeats the last applied batch. If `verified` is true, the host is
+ * known to have all batches up to `revision`, and the watch starts after it. */
 static void watch_send(struct cluster *cluster, int64_t revision, bool verified)
 {
 	struct watch *watch = &cluster->follower->watch;
@@ -209,7 +218,8 @@ static bool watch_is_silent(struct cluster *cluster)
 		is_due(cluster, cluster->follower->watch.heard_ns + wait_ns);
 }
 
-/* Under version 1 of the rules the value is a batch of any size, so the probe leaves it out. Otherwise it is a hash or a join. */
+/* Sends the probe, a read of the key "log". Under version 1 of the rules, the value is a batch of any size, so the
+ * probe does not fetch it. In later versions the value is small: a hash, a join or a BATCH_ASK. */
 static void probe_send(struct cluster *cluster)
 {
 	struct watch *watch = &cluster->follower->watch;
@@ -221,7 +231,8 @@ static void probe_send(struct cluster *cluster)
 	retry_call_send(cluster, &watch->probe, &call, 0);
 }
 
-/* Rule "quiet". */
+/* Starts a watch or a probe if one is due. While a process waits for a lock, a watch that is silent for WAITING_NS is
+ * checked with a probe, so that waiting causes no commits (rule "quiet" in ../README.md). */
 void watch_run(struct cluster *cluster)
 {
 	struct watch *watch = &cluster->follower->watch;
