@@ -9,7 +9,7 @@
 #include "fs/cluster/session/state.h"
 #include "fs/cluster/upkeep/state.h"
 
-/* One allocation has the state of all parts. */
+/* Holds the state of all parts of a host, so that one allocation is enough. */
 struct parts {
 	struct cluster cluster;
 	struct follower follower;
@@ -35,7 +35,8 @@ static struct cluster *cluster_allocate(void)
 	return &parts->cluster;
 }
 
-/* A new server inherits its deadline with `membership`. Rule "restart". */
+/* A restarted server inherits the session's deadline through `membership`. If there is one, the host resumes that
+ * session instead of joining anew (rule "restart" in README.md). */
 struct cluster *cluster_create(const struct cluster_config *config, const struct cluster_ops *ops,
 	struct membership *membership)
 {
@@ -106,7 +107,8 @@ void cluster_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	upkeep_receive(cluster, reply);
 }
 
-/* A check for a deadlock is due by this host's estimate of the cluster's time, so it needs no commit. Rule "quiet". */
+/* Starts the checks for deadlocks that are due, or schedules a wake-up for the next one. Uses this host's estimate of
+ * the cluster's time, so that no commit is needed just to advance that time (rule "quiet" in README.md). */
 static void suspicions_run(struct cluster *cluster)
 {
 	struct engine *engine = cluster->machine->engine;

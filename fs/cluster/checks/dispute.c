@@ -8,12 +8,15 @@
 
 #include "fs/cluster/checks/state.h"
 
-#define FIRST_TURN_NS (200 * MS) /* for the elders to decide */
-#define TURN_NS (10 * MS)        /* between the votes of two other hosts */
-#define LATE_NS (1000 * MS)      /* for the last vote to arrive */
-#define VOTES 3                  /* in one TTL, so that a host that loads meanwhile gets them */
+#define FIRST_TURN_NS (200 * MS) /* time for the elders to decide, before other hosts vote */
+#define TURN_NS (10 * MS)        /* time between the turns of two hosts that are no elders */
+#define LATE_NS (1000 * MS)      /* time allowed for the last vote to arrive */
+/* While the vote is undecided, a host votes this often per TTL. A host that loads the state meanwhile thus gets the
+ * votes too. */
+#define VOTES 3
 
-/* The live sessions. This host is not in `agree`. */
+/* The tally of a vote. `hosts` counts this host and the live sessions of other mounts. `agree` and `differ` count only
+ * the latter. */
 struct votes {
 	unsigned hosts, agree, differ;
 	bool cast; /* this host's vote is in the log, or on its way */
@@ -47,7 +50,7 @@ static void minority_leave(struct cluster *cluster)
 	own_end(cluster);
 }
 
-/* Returns the live session whose chain was the first to differ, or NULL. */
+/* Returns the live session whose audit log was the first to differ from this host's, or NULL. */
 static const struct session *first_to_differ(const struct machine *machine)
 {
 	const struct session *first = NULL;
@@ -58,7 +61,8 @@ static const struct session *first_to_differ(const struct machine *machine)
 	return first;
 }
 
-/* An agreement counts only if it is as recent as the first difference. */
+/* Counts the votes. `since` is the batch number of the first difference. A host counts as agreeing only if its audit
+ * log has matched this host's at that batch or a later one. */
 static struct votes votes_count(const struct cluster *cluster, uint64_t since)
 {
 	const struct session *own = own_session(cluster);
@@ -75,7 +79,7 @@ static struct votes votes_count(const struct cluster *cluster, uint64_t since)
 	return votes;
 }
 
-/* Returns when the host of this rank votes. */
+/* Returns when it is a host's turn to vote. `rank` is the number of live sessions that are older than the host's. */
 static uint64_t vote_ns(const struct cluster *cluster, unsigned rank)
 {
 	return cluster->checks->disputed_ns + FIRST_TURN_NS + rank * TURN_NS;
@@ -87,7 +91,9 @@ static bool is_won(const struct cluster *cluster, struct votes votes)
 		(votes.differ == 1 && votes.agree > 0 && rules_of(cluster->machine)->elders);
 }
 
-/* A host that agrees with this one would have voted in its turn, and so before this host's last batch. Rule "quiet". */
+/* Returns true if this host has lost the vote. It has if most hosts differ from it. It also has if at least two differ
+ * and none agrees, although it sent its last batch after all turns were over. A host that agrees would have voted
+ * before that batch (rule "quiet" in ../README.md). */
 static bool is_lost(const struct cluster *cluster, struct votes votes)
 {
 	const struct session *own = own_session(cluster);
@@ -97,7 +103,8 @@ static bool is_lost(const struct cluster *cluster, struct votes votes)
 			own && own->report.sent_ns > vote_ns(cluster, votes.hosts) + LATE_NS);
 }
 
-/* Rule "majority". */
+/* Counts the votes and acts on the result. This host leaves the cluster if it has lost, and grants no locks while the
+ * vote is undecided (rule "majority" in ../README.md). */
 static void dispute_decide(struct cluster *cluster)
 {
 	const struct session *first = first_to_differ(cluster->machine);

@@ -1,4 +1,4 @@
-/* Detects that etcd was restored from a backup. See state.h.
+/* Detects that etcd was restored from a backup. See checks.h.
  *
  * When a host loads the cluster's state, it checks that the last batch and the last audit line that it saw are still
  * there. If the load starts from a checkpoint after those, the host checks instead that no session or token has gone
@@ -7,7 +7,9 @@
 
 #include "fs/cluster/checks/state.h"
 
-/* Rule "restored-sessions". */
+/* Returns true if `loaded` lacks batches of the session `before`, which this host saw live after `count` batches. If
+ * `loaded` has no record of the session, that is a loss unless the cluster has forgotten a session that ended at that
+ * point or later (rule "restored-sessions" in ../README.md). */
 static bool session_went_back(
 	const struct session *before, uint64_t count, const struct machine *loaded)
 {
@@ -30,7 +32,9 @@ static bool sessions_went_back(const struct machine *known, const struct machine
 	return false;
 }
 
-/* Returns true if the deadline comes from a later batch than the session's last one, and not from a beat after that one. */
+/* Returns true if this host's saved deadline was set by a batch that is newer than the last batch of `own`, its session
+ * in the loaded state. etcd has then lost that batch. A beat also moves the deadline, but only by multiples of
+ * BEAT_STEP_NS. */
 static bool is_before_deadline(const struct session *own, const struct membership *membership)
 {
 	const uint64_t loading_ns = (uint64_t)membership->load_steps * BEAT_STEP_NS;
@@ -46,7 +50,9 @@ bool lines_are_lost(
 	return evidence.other_line || loaded->chain.head.seq < cluster->audit.head.seq;
 }
 
-/* Rules "restore" and "restored-tokens". */
+/* Nothing is lost if the loaded log begins with the batches that this host had applied. Otherwise any one sign proves a
+ * restore, such as missing batches (rule "restore" in ../README.md) or a next token that was granted before
+ * (rule "restored-tokens" in ../README.md). */
 bool history_is_lost(
 	const struct cluster *cluster, const struct machine *loaded, struct evidence evidence)
 {
@@ -64,8 +70,9 @@ bool history_is_lost(
 		sessions_went_back(cluster->machine, loaded) || machine_next_token(loaded) <= token;
 }
 
-/* Reporting a restore does not update the key "etcd-id", and 0.5.0 never writes it. So the key also has the number of restores.
- * If the log has another number, a host has reported this move already. Rule "etcd-id". */
+/* A changed id alone is not enough, because reporting a restore does not update the key "etcd-id", and release 0.5.0
+ * never writes it. So the key also has the number of restores. If the log has another number, a host has already
+ * reported this restore (rule "etcd-id" in ../README.md). */
 bool move_is_unreported(
 	const struct cluster *cluster, const struct machine *loaded, struct evidence evidence)
 {

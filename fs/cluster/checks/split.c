@@ -7,7 +7,7 @@
 
 #include "fs/cluster/checks/state.h"
 
-#define LOOK_NS (1000 * MS) /* until a host that has stopped loads again */
+#define LOOK_NS (1000 * MS) /* delay of the reload after a split is proven */
 
 static bool history_differs(const struct cluster *cluster, const struct report *report)
 {
@@ -16,8 +16,9 @@ static bool history_differs(const struct cluster *cluster, const struct report *
 	return note->count == report->applied && note->history != report->history;
 }
 
-/* Returns true if this log has the session's previous batch in a later place than the sender's log, or has ended the session.
- * Late copies of the batches that it has had do not count. */
+/* Returns true if `batch` does not fit this host's log. Either the log has the session's previous batch at a position
+ * that the sender had not reached, or the log has ended the session. A delayed copy of an ended session's earlier batch
+ * does not count. */
 static bool is_out_of_step(const struct machine *machine, const struct batch *batch)
 {
 	sessions_with(sender, machine, BY_MOUNT, batch->sender.mount) {
@@ -28,7 +29,7 @@ static bool is_out_of_step(const struct machine *machine, const struct batch *ba
 	return false;
 }
 
-/* Returns true if a session is suspected already. It is from now on. */
+/* Adds the session `id` to the suspects. Returns true if it was among them already. */
 static bool is_suspected(struct cluster *cluster, struct session_id id)
 {
 	array_each(each, &cluster->checks->suspects)
@@ -50,7 +51,8 @@ static void split_stop(struct cluster *cluster)
 	own_lose(cluster, NULL);
 }
 
-/* A host that stops loads again too, since its next member may have the other log. Rule "split". */
+/* The second batch of a session that does not fit this host's log proves a split. The host then also reloads the state,
+ * since the next etcd member that it uses may have the other log (rule "split" in ../README.md). */
 uint64_t split_check(struct cluster *cluster, struct bytes bytes)
 {
 	struct pack pack = pack_reader(bytes);
@@ -66,7 +68,8 @@ uint64_t split_check(struct cluster *cluster, struct bytes bytes)
 		split_stop(cluster);
 		return LOOK_NS;
 	}
-	return differs ? 0 : NEVER; /* this host may be the one that has missed a restore */
+	/* Reload if the histories differ, because this host may be the one that has missed a restore. */
+	return differs ? 0 : NEVER;
 }
 
 void checks_finish(struct cluster *cluster)
