@@ -58,8 +58,8 @@ static struct foothold foothold_find(const char *dir)
 	return foothold;
 }
 
-/* Makes a folder with a file of this size, and removes both. access(2) cannot tell, since a Lokt mount and /proc refuse a
- * folder even to root. Returns 0 or an errno. */
+/* Tests whether the demo can write in `foothold`, by making a folder with a file of `size` bytes and removing both. access(2)
+ * cannot tell, since a Lokt mount and /proc refuse a new folder even to root. Returns 0 or an errno. */
 static int foothold_try(const struct foothold *foothold, off_t size)
 {
 	char folder[PATH_MAX + 16], file[sizeof(folder) + 8];
@@ -108,7 +108,8 @@ static bool folder_is_own(const char *path)
 	return path && *path == '/' && stat(path, &st) == 0 && st.st_uid == geteuid();
 }
 
-/* Returns the user's home, or NULL. After `sudo -E`, HOME is another user's. */
+/* Returns the user's home folder, or NULL. HOME is used only if the user owns that folder, because after `sudo -E` it is
+ * another user's. */
 static const char *own_home_find(void)
 {
 	if (folder_is_own(getenv("HOME")))

@@ -17,6 +17,6 @@ int follow_open(int fd)
 
 	close(set);
 	errno = err;
-	/* epoll refuses a file on a disk, which is always readable. */
+	/* epoll refuses a file on a disk with EPERM. Such a file is always readable, so a duplicate of `fd` will do. */
 	return err == EPERM ? fcntl(fd, F_DUPFD_CLOEXEC, 0) : -1;
 }

@@ -5,7 +5,8 @@
 #include <string.h>
 
 #define SPELLING_TEXT 48
-#define COLUMN_MAX 21 /* a longer spelling shifts only the text of its own row */
+/* The greatest width of the column of flags. A longer flag shifts the help text of its own row only. */
+#define COLUMN_MAX 21
 
 static const char help_spelling[] = "-h, --help";
 

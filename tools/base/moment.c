@@ -13,8 +13,10 @@
 
 #define AGO "ago"
 #define DIGITS "0123456789"
-#define EPOCH_DIGITS 11                         /* more would be milliseconds */
-#define AGE_MAX_MS (3660ULL * 24 * 3600 * 1000) /* ten years; seconds since 1970 are no age */
+/* The most digits in `@SECONDS`. A longer number is probably in milliseconds. */
+#define EPOCH_DIGITS 11
+/* The greatest age, about ten years. The limit keeps a number of seconds since 1970 from being read as an age. */
+#define AGE_MAX_MS (3660ULL * 24 * 3600 * 1000)
 
 static bool is_year(long number)
 {
@@ -27,7 +29,8 @@ static bool is_month_and_day(long number)
 	return number / 100 >= 1 && number / 100 <= 31 && number % 100 >= 1 && number % 100 <= 31;
 }
 
-/* Returns true for eight digits that look like a date. Whole hours stay seconds: 20736000 is 240 days. */
+/* Returns true for eight digits that look like a date, with the year first or last. A multiple of 3600 is taken as a number
+ * of seconds instead: 20736000 is 240 days. */
 static bool is_date_number(const char *text, size_t len)
 {
 	const long number = strtol(text, NULL, 10);
@@ -69,7 +72,7 @@ static bool day_exists(const struct tm *tm)
 	return day.tm_mday == tm->tm_mday;
 }
 
-/* Reads `20260128`, which a time of four or six digits may follow. Returns its end, or NULL. */
+/* Parses a date such as `20260128`, which a time of four or six digits may follow. Returns the end of the date, or NULL. */
 static const char *compact_date_read(const char *text, struct tm *tm)
 {
 	const size_t digits = strspn(text, DIGITS);
@@ -85,7 +88,8 @@ static const char *compact_date_read(const char *text, struct tm *tm)
 	return text + 8;
 }
 
-/* Reads `2026-01-28` or `01-28`. Returns its end, or NULL. strptime(3) alone would take 26 for a year, and 4 of the day 45. */
+/* Parses a date such as `2026-01-28` or `01-28`. Returns the end of the date, or NULL. It also checks the digits itself,
+ * because strptime(3) would accept 26 as a year, and would read the day 45 as 4. */
 static const char *dashed_date_read(const char *text, enum moment_way way, struct tm *tm)
 {
 	const struct tm today = *tm;
@@ -97,7 +101,8 @@ static const char *dashed_date_read(const char *text, enum moment_way way, struc
 	return end && !isdigit((unsigned char)*end) ? end : NULL;
 }
 
-/* Reads a date at `*text`, if there is one, into `tm`, which is today. `way` finds a missing year. */
+/* Parses a date at `*text` into `tm`, and advances `*text`. Returns false if there is no valid date. On entry `tm` is today.
+ * If the date has no year, `way` chooses between its last and its next occurrence. */
 static bool date_read(const char **text, enum moment_way way, struct tm *tm)
 {
 	static const struct {
@@ -124,7 +129,7 @@ static bool date_read(const char **text, enum moment_way way, struct tm *tm)
 	return true;
 }
 
-/* Reads `2015` or `201512`. Returns its end, or NULL. */
+/* Parses a time of day such as `2015` (20:15) or `201512`. Returns the end of the time, or NULL. */
 static const char *compact_time_read(const char *text, struct tm *tm)
 {
 	const size_t digits = strspn(text, DIGITS);
@@ -140,7 +145,8 @@ static const char *compact_time_read(const char *text, struct tm *tm)
 	return text + digits;
 }
 
-/* Reads a time at `*text`, if there is one, up to the milliseconds. Behind a date an hour or mere digits will do. */
+/* Parses a time of day at `*text` into `tm` and the milliseconds `*ms`, and advances `*text`. Returns false if there is none.
+ * After a date (`dated`), it also accepts an hour alone, or digits without colons. */
 static bool time_read(const char **text, bool dated, struct tm *tm, int *ms)
 {
 	static const char *const formats[] = {"%H:%M:%S", "%I:%M %p", "%I %p", "%H:%M", "%H"};
@@ -162,8 +168,8 @@ static bool time_read(const char **text, bool dated, struct tm *tm, int *ms)
 	return true;
 }
 
-/* Reads a zone at `*text`, if there is one: an offset, or a name of the local zone or of UTC. Returns true if it has set
- * the offset. A local name only says whether it is summer time. */
+/* Parses a time zone at `*text`, if there is one: an offset, "UTC", or a name of the local zone. Returns true if it has set
+ * tm_gmtoff. A name of the local zone returns false, since it only says whether summer time applies. */
 static bool zone_read(const char **text, struct tm *tm)
 {
 	const char *const names[] = {tzname[0], tzname[1], "UTC"};
@@ -211,7 +217,8 @@ bool moment_parse(const char *text, enum moment_way way, int64_t *ms)
 	if ((!dated && !timed) || text[strspn(text, " ")])
 		return false;
 	*ms = tm_ms(tm, zoned) + part;
-	if (!dated && (*ms - now_ms) * way < 0) { /* it is of the day before, or the next */
+	/* If today's occurrence of the time is on the wrong side of now, take yesterday's or tomorrow's. */
+	if (!dated && (*ms - now_ms) * way < 0) {
 		tm.tm_mday += way;
 		*ms = tm_ms(tm, zoned) + part;
 	}

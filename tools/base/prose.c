@@ -10,7 +10,8 @@
 #include "output.h"
 #include "statusline.h"
 
-#define LABEL_MAX 14 /* a label and the two or more blanks behind it */
+/* The greatest width of a line's leading keyword, with the two or more blanks behind it. */
+#define LABEL_MAX 14
 #define INDENT 4
 
 static char *unfinished; /* the line that is held back; NULL: none */
@@ -25,7 +26,7 @@ static size_t indent_find(const char *line)
 	return indent;
 }
 
-/* Returns the bytes of the words that fit into `room` columns, and at least of one word. */
+/* Returns the length in bytes of the leading words that fit into `room` columns. The first word is always included. */
 static size_t words_fit(const char *text, size_t room)
 {
 	const size_t blanks = strspn(text, " "), first = blanks + strcspn(text + blanks, " ");
@@ -50,7 +51,7 @@ static void line_fold(const char *line, size_t width)
 	} while (*line);
 }
 
-/* Prints the whole lines of `text`, and keeps the rest. It takes over `text`. */
+/* Wraps and prints the complete lines of `text`, and keeps the rest in `unfinished`. Takes ownership of `text`. */
 static void lines_fold(char *text, size_t width)
 {
 	char *line = text;

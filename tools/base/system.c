@@ -19,7 +19,8 @@
 #include "core/base/mount_advice.h"
 #include "output.h"
 
-#define BUILD_FOLDER "/tools/playground" /* of this program, below lokt in a build directory */
+/* In a build directory, the playground's program is in this subfolder, and lokt is at the top. */
+#define BUILD_FOLDER "/tools/playground"
 
 void sleep_ms(int64_t ms)
 {
@@ -86,7 +87,7 @@ static bool input_await(int fd, int64_t end_ms)
 	return end_ms == 0 || (left_ms > 0 && poll(&input, 1, (int)left_ms) > 0);
 }
 
-/* Reads `fd` to its end, until `room` is full, or until `end_ms`. */
+/* Reads `fd` into the string `out` until EOF, until `out` is full, or until the deadline `end_ms`. Drops a final newline. */
 static void text_read(int fd, char *out, size_t room, int64_t end_ms)
 {
 	size_t len = 0;
