@@ -35,7 +35,7 @@ static void group_append(struct who *who, const char *joint, const cJSON *declar
 	text_clean(who->text);
 }
 
-/* Returns the owner, and with `group` its group. */
+/* Returns the declaration's owner as text. If `group` is true, its group follows: "maria and group web". */
 static struct who owners_of(const cJSON *declared, bool group)
 {
 	struct who who = {""};
@@ -46,7 +46,8 @@ static struct who owners_of(const cJSON *declared, bool group)
 	return who;
 }
 
-/* Before version 6 of the rules there is no "team", and each group that may write is one. */
+/* Before version 6 of the cluster's rules, a declaration has no member "team". Its group may then freeze if the group has
+ * write permission. */
 struct who declared_freezers(const cJSON *declared)
 {
 	const cJSON *team = cJSON_GetObjectItemCaseSensitive(declared, "team");

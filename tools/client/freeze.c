@@ -27,7 +27,7 @@ int reason_write(const struct mount *mount, const char *name, int64_t ttl_ms, co
 	snprintf(ttl, sizeof(ttl), ttl_ms == DURATION_UNSET ? "default" : "%" PRId64 "ms", ttl_ms);
 	if (*reason)
 		len = snprintf(text, sizeof(text), "%s %s\n", ttl, reason);
-	else /* what servers without reasons take too */
+	else /* daemons that do not support reasons accept this form too */
 		len = snprintf(text, sizeof(text), "%s\n", ttl_ms == DURATION_UNSET ? "" : ttl);
 	if (write(fd, text, (size_t)len) != len)
 		err = errno;
@@ -53,7 +53,8 @@ bool freezes_are_old(const struct mount *mount)
 	return spec_is_unknown(mount, "x@ignore=x");
 }
 
-/* An old daemon has only "freezes", or the one "freeze" of a name. That is a member, unlike an array's element. */
+/* An old daemon has no "all_freezes". It has the array "freezes", or a single "freeze" in the status of one name. cJSON sets
+ * `string` only for an object's member, so that identifies the single freeze, which has no successor. */
 const cJSON *freezes_next(const cJSON *status, const cJSON *freeze)
 {
 	if (freeze)

@@ -42,8 +42,8 @@ const cJSON *policy_declared(const struct policy *policy, const char *name)
 	return longest;
 }
 
-/* Returns true if two declarations have the same owner and team. Before version 6 of the rules they lack the member "team", and a
- * declaration then matches only itself. */
+/* Returns true if two declarations have the same owner and team. Before version 6 of the cluster's rules, declarations lack
+ * the member "team", and each then matches only itself. */
 static bool have_one_team(const cJSON *a, const cJSON *b)
 {
 	return a == b ||

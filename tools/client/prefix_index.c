@@ -32,7 +32,8 @@ static int text_compare(const struct prefix_entry *a, const struct prefix_entry 
 	return order ? order : (a->len > b->len) - (a->len < b->len);
 }
 
-/* A search goes backwards, so it meets the items of one prefix in the order of their array. */
+/* Orders entries by prefix, for qsort(). Entries with the same prefix sort in reverse order of their array, because a search
+ * goes backwards and should return them in the array's order. */
 static int prefix_compare(const void *left, const void *right)
 {
 	const struct prefix_entry *a = left, *b = right;
@@ -41,7 +42,8 @@ static int prefix_compare(const void *left, const void *right)
 	return order ? order : (a->position < b->position) - (a->position > b->position);
 }
 
-/* Returns the first of `entry` and its outer entries that begins `key`, or NULL. */
+/* Follows the `outer` links from `entry`, and returns the first entry whose prefix begins `key`. That may be `entry` itself.
+ * Returns NULL if there is none. */
 static const struct prefix_entry *beginning_find(
 	const struct prefix_entry *entry, const struct prefix_entry *key)
 {
@@ -50,7 +52,8 @@ static const struct prefix_entry *beginning_find(
 	return entry;
 }
 
-/* An old daemon has the one "freeze" of a name as a member, which has no successor. */
+/* Returns the next item of the array, or NULL. In the status of one name, an old daemon has a single "freeze" instead of an
+ * array. That item has a key (`string`), and no successor. */
 static const cJSON *item_next(const cJSON *item)
 {
 	return item->string ? NULL : item->next;

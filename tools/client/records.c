@@ -17,7 +17,7 @@
 #include "client/setup/remount.h"
 
 #define JOBS_RULES 5 /* the first version of the cluster's rules that has jobs */
-#define ACKS_RULES 6 /* the first that has acknowledgements */
+#define ACKS_RULES 6 /* the first version that has acknowledgements */
 
 cJSON *records_read(const struct mount *mount, const char *name)
 {

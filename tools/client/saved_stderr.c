@@ -39,7 +39,7 @@ bool saved_stderr_has_home(void)
 	return home_find() != NULL;
 }
 
-/* FNV-1a. */
+/* Adds `text` to an FNV-1a hash. */
 static uint64_t hash_add(uint64_t hash, const char *text)
 {
 	for (; *text; text++)
@@ -47,8 +47,9 @@ static uint64_t hash_add(uint64_t hash, const char *text)
 	return hash;
 }
 
-/* Writes the path of a name's file. Hosts may share a home, and links may lead to a mount. Returns false if there is none.
- * XDG_CACHE_HOME is ignored, because cron does not set it, and a job and its user's shell must agree on the path. */
+/* Writes the path of the cache file for the lock `name`, or returns false if it cannot be determined. The path has a hash of
+ * the host name and the resolved mount point, since hosts may share a home, and links may lead to a mount. XDG_CACHE_HOME is
+ * ignored, because cron does not set it, and a job and its user's shell must agree on the path. */
 static bool path_make(char path[PATH_MAX], const struct mount *mount, const char *name)
 {
 	const char *home = home_find();

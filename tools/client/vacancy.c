@@ -16,8 +16,10 @@
 #include "client/mount/mount.h"
 
 #define NAP_MS 20
-#define AWAIT_MS 2000  /* the daemon's second, with a margin */
-#define YOUNG_MS 30000 /* that second begins only after the replay of the log */
+/* The time limit for an old daemon. It keeps the holds of ended jobs for a second, and the rest is a margin. */
+#define AWAIT_MS 2000
+/* A daemon counts as just started for this long, because that second begins only after it has replayed the log. */
+#define YOUNG_MS 30000
 
 int orphan_suspect_ask(const struct mount *mount, const cJSON *holder)
 {

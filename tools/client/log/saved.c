@@ -5,7 +5,7 @@
 #include <string.h>
 
 #define BOM "\xef\xbb\xbf"
-#define DOS_END '\x1a' /* COPY appends it to joined files */
+#define DOS_END '\x1a' /* Ctrl-Z, which the DOS command COPY appends when it joins files */
 
 static bool begins(const char *line, const char *with)
 {

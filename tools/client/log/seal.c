@@ -8,7 +8,8 @@
 #define H ",\"h\":\""
 #define TAIL (strlen(H "\"}") + CHAIN_HEX)
 
-/* Writes `body` and the members of the chain into `text`, which must be empty. Returns false if there is no memory. */
+/* Writes `body`, followed by the members "prev" and "h", into `text`, which must be empty. Returns false if memory runs
+ * out. */
 static bool line_seal(struct text *text, const char *body, size_t len, const char *prev)
 {
 	struct chain chain = {0};

@@ -11,7 +11,7 @@
 #include "mount.h"
 #include "client/setup/mounts.h"
 
-/* Returns the number of a user outside this user namespace. */
+/* Translates a uid of this user namespace to the uid outside it. Returns `uid` itself if it has no mapping. */
 static int64_t uid_outside(int64_t uid)
 {
 	FILE *map = fopen("/proc/self/uid_map", "re");
@@ -29,7 +29,8 @@ static int64_t uid_outside(int64_t uid)
 	return found;
 }
 
-/* The table of mounts has the mount's owner as the daemon numbers it, and stat(2) as this process does. */
+/* /proc/self/mountinfo shows the uid of the mount's owner as the daemon sees it, and stat(2) shows it as this process sees
+ * it. If they differ, this process is in another user namespace, and its uid must be translated. */
 void caller_find(struct caller *caller, const struct mount *mount, const char *label)
 {
 	struct mount_line mounted;

@@ -8,7 +8,7 @@
 #include "caller.h"
 #include "mount.h"
 
-/* Only admins may create a declaration. */
+/* Tests for write access to the folder declared/, because only admins may create a declaration. */
 bool rights_are_admins(const struct mount *mount, const struct caller *caller)
 {
 	char path[PATH_MAX];

@@ -19,7 +19,7 @@
 
 #define LINKS_MAX 40 /* symbolic links in a row, as in the kernel */
 
-/* Appends a step to an absolute path. Returns false if that gets too long. */
+/* Appends one component to an absolute path, and handles "." and "..". Returns false if the path would get too long. */
 static bool step_add(char path[PATH_MAX], const char *step)
 {
 	if (strlen(path) + strlen(step) + 2 > PATH_MAX)
@@ -31,7 +31,8 @@ static bool step_add(char path[PATH_MAX], const char *step)
 	return true;
 }
 
-/* Moves `path` along `steps`, which it cuts up. Resolves the folders that exist, but not the last step. */
+/* Applies the path `steps` to the folder `path`, and leaves the result in `path`. Resolves symbolic links in the folders that
+ * exist, but not in the last component. Modifies `steps`. Returns false if the result is too long. */
 static bool steps_walk(char path[PATH_MAX], char *steps)
 {
 	char real[PATH_MAX], *rest = NULL;
@@ -48,8 +49,8 @@ static bool steps_walk(char path[PATH_MAX], char *steps)
 	return true;
 }
 
-/* Follows `text` from the folder `path` until it reaches a lokt mount. Returns false if it ends elsewhere.
- * `path` is where it has ended. */
+/* Resolves `text` relative to the folder `path`, and follows symbolic links until the result is in a lokt mount. Leaves the
+ * result in `path`, and its mount in `mounted`. Returns false if no lokt mount is reached. */
 static bool path_follow(char path[PATH_MAX], const char *text, struct mount_line *mounted)
 {
 	char steps[PATH_MAX];
@@ -68,7 +69,8 @@ static bool path_follow(char path[PATH_MAX], const char *text, struct mount_line
 	return false;
 }
 
-/* Spells the name of the lock on an absolute path. Returns false if it is not in run/ or files/ of `root`. */
+/* Writes the name of the lock on the file at the absolute `path`. Returns false unless the file is in run/ or files/ of the
+ * mount at `root`. */
 static bool name_below(char name[SPELLING_ROOM], const char *root, const char *path)
 {
 	const size_t len = strlen(root);
@@ -77,8 +79,9 @@ static bool name_below(char name[SPELLING_ROOM], const char *root, const char *p
 		spelling_is_path(path + len + 1) && spelling_of_lock(name, path + len + 1);
 }
 
-/* Sets the path and name of the file that `text` leads to from the folder `from`. A symbolic link in the mount is
- * followed only to a file there, as any other may be a lock itself. */
+/* Sets the target's path and name to those of the file `text`, which may be relative to the folder `from`. Returns false
+ * unless the file is in run/ or files/ of a lokt mount. A symbolic link in the mount is followed only if it leads to a
+ * regular file there, because any other link may itself be a lock. */
 static bool file_locate(
 	struct target *target, const char *from, const char *text, struct mount_line *mounted)
 {
@@ -110,7 +113,8 @@ static const char *name_within(const char *path)
 	return NULL;
 }
 
-/* Takes the name out of such a path. A path with options has none, since they would be lost. */
+/* Copies NAME from a path such as locks/NAME to target::name, and returns TARGET_LOCK. Returns TARGET_NONE for any other
+ * path. That includes a name with options, because the suggestion would lose them. */
 static enum target_kind lock_guess(struct target *target, const char *path)
 {
 	const char *name = name_within(path);
@@ -176,7 +180,8 @@ static int path_refuse(const char *text)
 	return CODE_USAGE;
 }
 
-/* Finds a file by a path of the file system, which also chooses the mount. */
+/* Fills in `target` for an ordinary path, such as ./x.lock. The path determines the mount, so --mount (`where`) must name the
+ * same mount if it is given. Returns an exit code. */
 static int outer_find(struct target *target, const char *text, const char *where)
 {
 	struct mount_line mounted, chosen;
@@ -194,7 +199,8 @@ static int outer_find(struct target *target, const char *text, const char *where
 	return mount_find(&target->mount, mounted.point) < 0 ? CODE_ERROR : CODE_OK;
 }
 
-/* Finds the file for a shortened name, as lokt status prints it. Its folder is the one in the name, or lies below that. */
+/* Sets target::path to the file whose lock has the shortened name target::name, as `lokt status` prints it for a long path.
+ * It searches the last folder that the name still shows, and all folders below that. */
 static void short_expand(struct target *target)
 {
 	char folder[PATH_MAX], name[SPELLING_ROOM];
@@ -213,7 +219,7 @@ static void short_expand(struct target *target)
 		fts_close(tree);
 }
 
-/* Finds a file by its path from the root of the mount. */
+/* Fills in `target` for a path relative to the mount's root, such as run/x.lock. Returns an exit code. */
 static int inner_find(struct target *target, const char *text, const char *where)
 {
 	char here[PATH_MAX], path[PATH_MAX];
@@ -231,7 +237,8 @@ static int inner_find(struct target *target, const char *text, const char *where
 	return CODE_OK;
 }
 
-/* Warns a user who stands in run/ or files/ and may have meant the file of that name. */
+/* Warns if the current directory is in run/ or files/ and has a file called `name`, since the user may have meant that
+ * file. */
 static void namesake_warn(const char *name)
 {
 	char path[PATH_MAX], file[SPELLING_ROOM];

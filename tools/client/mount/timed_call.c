@@ -17,7 +17,8 @@
 
 #include "base/json.h"
 
-#define NAP_MS 25 /* the wait counts naps, so time in which the caller is stopped is left out */
+/* A wait counts sleeps of this length instead of reading a clock, so time in which the caller is stopped does not count. */
+#define NAP_MS 25
 #define END_MS 100
 #define IN_TTL_MS 2000
 
@@ -57,7 +58,7 @@ static int outcome_wait(pid_t pid, int ms)
 	return ETIMEDOUT;
 }
 
-/* Uses only cached attributes, so a mount that hangs cannot block the call. */
+/* Returns true if `fd` is a folder. It uses only cached attributes, so a mount that hangs cannot block the call. */
 static bool is_folder(int fd)
 {
 	struct statx st;
@@ -85,7 +86,7 @@ void descriptors_drop(int kept, int also_kept)
 	closedir(list);
 }
 
-/* The other process writes the text to a file without a name. */
+/* The child returns its text through a memfd, and its errno as its exit code. */
 char *timed_call_with(int ms, int kept, char *(*act)(const void *data), const void *data)
 {
 	const int fd = memfd_create("timed_call", MFD_CLOEXEC);
@@ -120,7 +121,8 @@ char *timed_call_in_ttl(int64_t ttl_ms, int kept, char *(*act)(const void *data)
 	const int ms = ttl_ms && ttl_ms / 4 < IN_TTL_MS ? (int)(ttl_ms / 4) : IN_TTL_MS;
 	struct sigaction chld;
 
-	sigaction(SIGCHLD, NULL, &chld); /* the job inherits it, and timed_call_with() changes it */
+	/* Restore the action of SIGCHLD afterwards, because timed_call_with() changes it and the job would inherit that. */
+	sigaction(SIGCHLD, NULL, &chld);
 	char *text = timed_call_with(ms, kept, act, data);
 
 	sigaction(SIGCHLD, &chld, NULL);

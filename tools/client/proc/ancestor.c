@@ -25,7 +25,8 @@ static bool has_hold(int64_t pid, const cJSON *holder, const char *name, bool st
 					: process_has_lock(pid, name) > 0;
 }
 
-/* A guard of another name replaces LOKT_TOKEN for its command. So unless `strict` is true, an ancestor's LOKT_TOKEN counts too. */
+/* A nested guard for another lock replaces LOKT_TOKEN for its command. So unless `strict` is true, this also checks the
+ * LOKT_TOKEN of each ancestor. */
 bool ancestor_has_hold(const cJSON *holder, const char *name, bool strict)
 {
 	const int64_t token = json_int(holder, "token", 0);

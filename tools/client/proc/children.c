@@ -10,7 +10,8 @@
 #include "base/processes.h"
 #include "process.h"
 
-/* All processes, and at the same index their parents. It is empty where the kernel lists children. */
+/* Lists all processes, each with its parent at the same index of `parents`. The table is empty, and `needed` is false, if the
+ * kernel lists children in /proc. */
 struct process_table {
 	bool needed;
 	struct family processes, parents;

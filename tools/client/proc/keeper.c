@@ -19,28 +19,31 @@
 #include "core/base/array.h"
 #include "process.h"
 
-/* A process or a holder at a lock. Lists of these are sorted by the name, then by `start_ns`, then by `pid`. */
+/* Pairs a lock with one of its holders, or with a process that has the lock open. Lists of these are sorted by `name`, then
+ * by `start_ns`, then by `pid`. */
 struct presence {
-	const char *name; /* of the lock; part of the status */
+	const char *name; /* the lock's name, which points into the status */
 	int64_t start_ns, pid;
-	cJSON *holder; /* of a hold that its opener has left */
+	cJSON *holder; /* the holder's JSON; set only in keeper_search::left */
 };
 
 struct presences {
 	ARRAY(struct presence);
 };
 
-/* The holders without their opener, and the mount that they belong to. */
+/* The state of a search for keepers. A hold's opener is the process that took the lock. */
 struct keeper_search {
-	struct presences left; /* those holders */
-	/* The local holders that still have their hold, without `start_ns`. */
+	struct presences left; /* the holders whose opener has ended or closed the lock */
+	/* The other holders on this host. Their `start_ns` is 0. */
 	struct presences present;
 	struct presences seen; /* the processes that have a lock of `left` open */
 	struct statx root;
-	int64_t opener;  /* the last one that was looked at: many locks may be of one process */
-	bool opener_has; /* something of the mount open */
+	/* The opener that is_left() checked last, and whether it has any file of the mount open. The answer is kept because
+	 * one process may hold many locks. */
+	int64_t opener;
+	bool opener_has;
 	struct presence last; /* the process whose descriptors are being read */
-	const char *file;     /* openers_find(): the path, and the pids found */
+	const char *file;     /* openers_find() searches for this path, and fills `pids` */
 	cJSON *pids;
 };
 
@@ -75,8 +78,8 @@ static const struct presence *presence_find(const struct presences *presences, s
 		: NULL;
 }
 
-/* Reads the path of a descriptor that may be a hold on this mount: one that was opened with O_PATH is none, and its
- * link has no rights, see proc_pid_fd(5). */
+/* Reads the path of the descriptor `fd` in `dir`, a folder /proc/PID/fd. Returns true if the descriptor may be a hold on this
+ * mount. A descriptor opened with O_PATH is no hold, and its link has no permission bits; see proc_pid_fd(5). */
 static bool descriptor_read(
 	const struct keeper_search *search, int dir, const char *fd, char path[PATH_MAX])
 {
@@ -92,7 +95,8 @@ static bool descriptor_read(
 		fstatat(dir, fd, &link, AT_SYMLINK_NOFOLLOW) == 0 && (link.st_mode & 0600);
 }
 
-/* Whether another holder of the lock, which still has its own, is the process or an ancestor of it. */
+/* Returns true if the process `seen`, or one of its ancestors, is a holder of the same lock in keeper_search::present. The
+ * process then counts as part of that hold. */
 static bool is_anothers(const struct keeper_search *search, const struct presence *seen)
 {
 	struct presence key = {.name = seen->name};
@@ -105,7 +109,8 @@ static bool is_anothers(const struct keeper_search *search, const struct presenc
 	return false;
 }
 
-/* Notes that a process has a file such as …/locks/a+b@ttl=1m open. */
+/* Records that the process `pid` has a file such as …/locks/a+b@ttl=1m open. Adds an entry to keeper_search::seen for each of
+ * the file's locks that is in keeper_search::left. */
 static void seen_add(struct keeper_search *search, int64_t pid, const char *path)
 {
 	char names[PATH_MAX], *rest = names;
@@ -126,8 +131,8 @@ static void seen_add(struct keeper_search *search, int64_t pid, const char *path
 	}
 }
 
-/* Hands on the descriptors of a process that may be holds; NULL: the first is enough. Returns false if it has none;
- * one that cannot be seen may have some. */
+/* Calls `found` for each descriptor of the process `pid` that may be a hold. If `found` is NULL, stops at the first such
+ * descriptor. Returns true if there is one, or if the process's descriptors cannot be listed. */
 static bool process_look(struct keeper_search *search, int64_t pid,
 	void (*found)(struct keeper_search *search, int64_t pid, const char *path))
 {
@@ -151,7 +156,8 @@ static bool process_look(struct keeper_search *search, int64_t pid,
 	return any;
 }
 
-/* Whether the opener has it no more: it has ended, or is seen to have nothing of the mount open. */
+/* Returns true if the process that opened the hold no longer has it: the process has ended, or has no file of the mount open.
+ * Returns false for an orphan, and for a holder whose kind is not "open". */
 static bool is_left(struct keeper_search *search, const cJSON *holder)
 {
 	const char *status = json_text(holder, "pid_status");
@@ -168,7 +174,8 @@ static bool is_left(struct keeper_search *search, const cJSON *holder)
 	return !search->opener_has;
 }
 
-/* Notes each holder of one lock as left or as present. */
+/* Adds each holder of one lock to keeper_search::left if its opener no longer has the hold, or else, if it is on this host,
+ * to keeper_search::present. */
 static void lock_note(struct keeper_search *search, const cJSON *lock)
 {
 	const char *name = json_text(lock, "name");
@@ -186,8 +193,9 @@ static void lock_note(struct keeper_search *search, const cJSON *lock)
 	}
 }
 
-/* Gives its keepers to the eldest holder that is left at a lock: all who have the lock open and are not older than it.
- * `*at` advances through keeper_search::seen. Returns the first of them that was seen, or NULL. The others follow it. */
+/* Fills `keepers` for `left`, the oldest of a lock's holders in keeper_search::left. Its keepers are the processes that have
+ * the lock open, are not older than its opener, and are not part of another hold. `*at` advances through keeper_search::seen,
+ * in which the keepers' entries are moved together. Returns the first of those entries, or NULL. */
 static const struct presence *keepers_list(
 	struct keeper_search *search, const struct presence *left, size_t *at, cJSON *keepers)
 {
@@ -207,8 +215,8 @@ static const struct presence *keepers_list(
 	return first;
 }
 
-/* Adds "keepers" to each holder that is left. The keepers of a younger holder are the end of the eldest one's list, so its
- * array only refers to that. */
+/* Adds "keepers" to each holder in keeper_search::left. Only a lock's oldest such holder gets an array of its own. The
+ * keepers of a younger holder are the tail of that array, so its array is a reference to the tail. */
 static void keepers_assign(struct keeper_search *search)
 {
 	const struct presence *seen = NULL;
@@ -231,7 +239,7 @@ static void keepers_assign(struct keeper_search *search)
 	}
 }
 
-/* Makes "holder" a copy of the first of "holders" again. */
+/* Copies the first of a lock's "holders" to "holder" again, if "keepers" has been added to it. */
 static void first_renew(cJSON *lock)
 {
 	const cJSON *holders = cJSON_GetObjectItemCaseSensitive(lock, "holders");
@@ -300,7 +308,7 @@ cJSON *openers_find(const char *root, const char *path)
 	return search.pids;
 }
 
-/* Returns the oldest ancestor of `pid` in an unbroken line of openers, or `pid` itself. */
+/* Walks up from `pid` for as long as the parent is in `openers`, and returns the last process reached, which may be `pid`. */
 static int64_t opener_eldest(const cJSON *openers, int64_t pid)
 {
 	const int64_t parent = process_parent(pid);

@@ -25,15 +25,15 @@
 #define ID_LEN 64
 #define ID_SHOWN 12
 
-/* The folders of a cgroup's path that tell something. They point into that path. */
+/* The folders of a cgroup's path that identify a container, pod or unit. The strings point into that path. */
 struct folders {
-	const char *top;       /* the first one that is no slice and no user's systemd */
-	const char *container; /* the outermost one with an id */
-	const char *id;        /* in `container` */
-	char *pod;             /* the uid in a folder above it */
-	int below;             /* how many follow `top`, down to `container` */
+	const char *top;       /* the first folder that is no slice or user@UID.service */
+	const char *container; /* the outermost folder with a container id */
+	const char *id;        /* the id in the name of `container` */
+	char *pod;             /* the pod's uid, from a folder above `container` */
+	int below;             /* how many folders follow `top`, down to `container` */
 	bool outside;          /* the path leaves the caller's cgroup namespace */
-	int64_t user;          /* of user@UID.service, or -1 */
+	int64_t user;          /* the UID of a folder user@UID.service, or -1 */
 };
 
 static bool begins_with(const char *text, const char *start)
@@ -46,7 +46,8 @@ static bool ends_with(const char *text, const char *end)
 	return strlen(text) > strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
 }
 
-/* Returns the id in the name of a container's folder, or NULL. The monitor of a container has a folder with its id too. */
+/* Returns the container id in the name of a cgroup folder, or NULL. Skips the folder of conmon, the container's monitor,
+ * which has the id in its name too. */
 static const char *id_find(const char *folder)
 {
 	const char *dash = strrchr(folder, '-'), *id = dash ? dash + 1 : folder;
@@ -54,7 +55,8 @@ static const char *id_find(const char *folder)
 	return strspn(id, HEX) == ID_LEN && !strstr(folder, "conmon") ? id : NULL;
 }
 
-/* Returns the uid in the name of a pod's folder, or NULL. That of a static pod has no dashes. */
+/* Returns the pod's uid in the name of a cgroup folder, or NULL. It accepts 32 characters, since the uid of a static pod has
+ * no dashes. */
 static char *uid_find(char *folder)
 {
 	char *dash = begins_with(folder, "pod") ? NULL : strrchr(folder, '-');
@@ -83,14 +85,16 @@ static struct folders path_split(char *path)
 	return found;
 }
 
-/* A unit further down belongs to another systemd, such as that of an LXC container. */
+/* Returns true if folders::top is a systemd service or scope. A unit further down the path is ignored, because it belongs to
+ * another systemd, such as that of an LXC container. */
 static bool is_in_unit(const struct folders *in)
 {
 	return in->top && (ends_with(in->top, ".service") || ends_with(in->top, ".scope"));
 }
 
-/* kubelet keeps the logs of a pod in /var/log/pods/NAMESPACE_NAME_UID. A privileged pod finds them below the host's first
- * process. Leaves the container's name if that folder cannot be seen. */
+/* Names `place` after the pod with this `uid`, as NAMESPACE/NAME. The name comes from kubelet's log folder,
+ * /var/log/pods/NAMESPACE_NAME_UID, which a privileged pod can reach through /proc/1/root. If that folder cannot be seen,
+ * `place` keeps the container's name. */
 static void pod_name(struct place *place, char *uid)
 {
 	char pattern[128], space[64], name[PLACE_NAME - sizeof(space)], end = '\0';
@@ -110,7 +114,8 @@ static void pod_name(struct place *place, char *uid)
 	snprintf(place->name, sizeof(place->name), "%s/%s", space, name);
 }
 
-/* Only Docker's and Podman's own cgroups tell which command reaches a container. Other tools need a context or a namespace. */
+/* Names `place` after the container's short id. Sets the stop command only for the cgroups of Docker and Podman, because the
+ * commands of other runtimes need a context or a namespace. */
 static void container_name(struct place *place, const struct folders *in)
 {
 	const char *runtime = NULL;
@@ -125,7 +130,9 @@ static void container_name(struct place *place, const struct folders *in)
 		snprintf(place->stop, sizeof(place->stop), "%s stop %s", runtime, place->name);
 }
 
-/* systemd starts a service in a new session. A job of cron or sshd has a session of its own, and outlives a stop of their unit. */
+/* Names `place` after its systemd unit, or returns false if there is none. Sets the stop command only for a service, and only
+ * if systemd itself has started the session of `pid`. A job of cron or sshd has a session of its own, and would outlive a
+ * stop of their unit. */
 static bool unit_name(struct place *place, const struct folders *in, int64_t pid)
 {
 	const char *unit = in->top;
@@ -143,7 +150,8 @@ static bool unit_name(struct place *place, const struct folders *in, int64_t pid
 	return true;
 }
 
-/* Reads the lines of cgroups(7), "NUMBER:CONTROLLERS:PATH". A container in any of them goes before a unit. */
+/* Fills in `place` from the text of /proc/PID/cgroup, whose lines are "NUMBER:CONTROLLERS:PATH". A container in any line
+ * takes precedence over a unit. Returns false if there is neither. */
 static bool lines_read(struct place *place, char *text, int64_t pid)
 {
 	struct folders best = {0};

@@ -20,7 +20,8 @@
 #define ANSWER 128 /* room for the output of systemctl */
 #define SHOW "show", "--property=Job,ActiveEnterTimestampMonotonic"
 
-/* Finds this user's unit for the mount at `path`. */
+/* Writes the name of this user's systemd unit for the mount at `path`, or returns false if there is none. With `enabled`,
+ * only enabled units count. */
 static bool own_find(char unit[NAME_MAX + 1], const char *path, bool enabled)
 {
 	char text[PATH_MAX], point[PATH_MAX], wanted[PATH_MAX];
@@ -54,7 +55,8 @@ bool boot_is_configured(void)
 		own_find(unit, NULL, false);
 }
 
-/* Runs a program for its output. The job must still inherit the caller's handling of SIGCHLD. */
+/* Runs a program, stores its output in `answer`, and returns true if it exits with 0. Restores the action of SIGCHLD, which
+ * program_call() changes, because the job must inherit the original. */
 static bool program_ask(char answer[ANSWER], const char *const argv[])
 {
 	struct sigaction chld;
@@ -67,14 +69,16 @@ static bool program_ask(char answer[ANSWER], const char *const argv[])
 	return code == 0;
 }
 
-/* A unit that was stopped or is restarting has been active. A unit that failed or is masked has no job. */
+/* Returns true if the output of `systemctl show` says that the unit has a pending job and has never been active. That
+ * excludes a unit that was stopped or is restarting, which has been active, and a failed or masked unit, which has no job. */
 static bool is_first_start(const char *shown)
 {
 	return fnmatch("*Job=[1-9]*", shown, 0) == 0 && strstr(shown, "Monotonic=0");
 }
 
-/* cron may run before the user's systemd, and sets no XDG_RUNTIME_DIR. The boot starts the systemd of a lingering user, and
- * ends only after that. So the system is asked first. */
+/* Returns true if the first start of this user's `unit` is still to come. cron sets no XDG_RUNTIME_DIR, and may run before
+ * the user's systemd. If that systemd does not answer, the unit is pending if the user lingers and the machine is still
+ * booting. The boot ends only after a lingering user's systemd has started, so the boot's state is read first. */
 static bool own_is_pending(const char *unit)
 {
 	char state[ANSWER], shown[ANSWER], runtime[64];
@@ -87,7 +91,7 @@ static bool own_is_pending(const char *unit)
 		(strcmp(state, "initializing") == 0 || strcmp(state, "starting") == 0);
 }
 
-/* systemctl takes the mount point of a line in /etc/fstab for the name of its unit. */
+/* For a line of /etc/fstab, setup::word is the mount point, which systemctl accepts in place of the unit's name. */
 bool boot_is_pending(const char *path)
 {
 	char unit[NAME_MAX + 1], shown[ANSWER];
@@ -99,8 +103,8 @@ bool boot_is_pending(const char *path)
 	return own_find(unit, path, true) && own_is_pending(unit);
 }
 
-/* A user's mount at SETUP_POINT counts also if loktfs has started it, as it does for lokt mount. One for all users may be
- * a container's, which its runtime starts. */
+/* Returns true if `lokt mount` manages this mount. That includes the caller's mount at SETUP_POINT even if it was started
+ * directly with loktfs, unless it is for all users. Such a mount may belong to a container, whose runtime starts it. */
 static bool is_of_lokt_mount(const struct mount_line *mounted, const cJSON *status)
 {
 	const bool by_hand = strcmp(mounted->point, SETUP_POINT) == 0 && !mounted->allow_other;
@@ -120,7 +124,8 @@ static bool crontab_mounts(void)
 		ARGV("sh", "-c", "crontab -l | grep -qE '^\\s*@reboot\\s.*lokt(fs|.?\\s+mount)'"));
 }
 
-/* Without systemd, another user cannot tell whether root's crontab has the line. */
+/* Returns true if a systemd unit, /etc/fstab or the caller's crontab starts the mount at boot. Without systemd it assumes so
+ * for another user's mount, because the caller cannot read that user's crontab. */
 static bool is_started_at_boot(const struct mount_line *mounted)
 {
 	char unit[NAME_MAX + 1];

@@ -17,7 +17,7 @@
 #define FUSE_MAGIC 0x65735546 /* of statfs(2); older kernel headers lack it */
 #define DEVICE_TEXT 32
 
-/* Whether it is a bind mount of only a part of a lokt mount. */
+/* Returns true for a bind mount of only a part of a lokt mount. */
 static bool is_part(const struct mount_line *mounted)
 {
 	return strcmp(mounted->type, MOUNT_TYPE) == 0 && strcmp(mounted->root, "/") != 0;
@@ -59,8 +59,9 @@ bool mounts_is_within(const char *path, const char *point)
 	return strncmp(path, point, len) == 0 && (path[len] == '/' || path[len] == '\0');
 }
 
-/* A later mount covers the earlier ones at and below its mount point. The root covers none, because an initramfs mounts
- * /proc and others before it. */
+/* Fills in `mounted` with the mount that contains `path`. Bind mounts of a part of a lokt mount count only if `parts` is
+ * true. The last match in the table wins, since it hides the earlier mounts at and below its mount point. The exception is a
+ * mount on /, because an initramfs mounts /proc and others before it. */
 static void cover_find(const char *path, bool parts, struct mount_line *mounted)
 {
 	*mounted = (struct mount_line){0};
@@ -76,7 +77,7 @@ bool mounts_find(const char *path, struct mount_line *mounted)
 	return strcmp(mounted->type, MOUNT_TYPE) == 0;
 }
 
-/* Writes the device of a path as the table does. Returns 0 or an errno. */
+/* Writes the device of `path` as MAJOR:MINOR, as in /proc/self/mountinfo. Returns 0 or an errno. */
 static int device_read(char device[DEVICE_TEXT], const char *path)
 {
 	struct statx st;
@@ -87,7 +88,8 @@ static int device_read(char device[DEVICE_TEXT], const char *path)
 	return 0;
 }
 
-/* Returns true if the mount point no longer leads to this mount. The table's order does not show that after a move. */
+/* Returns true if the mount point no longer leads to this mount. It compares the devices, because the order of
+ * /proc/self/mountinfo does not show which mount is on top after a mount has been moved. */
 static bool is_covered(const struct mount_line *mounted)
 {
 	char device[DEVICE_TEXT];
@@ -96,7 +98,8 @@ static bool is_covered(const struct mount_line *mounted)
 	return err ? err == ENOENT || err == ENOTDIR : strcmp(device, mounted->device) != 0;
 }
 
-/* The table lacks the mount in a chroot without /proc, or behind /proc/PID/root. Any FUSE mount passes then. */
+/* /proc/self/mountinfo does not list the path's mount in a chroot without /proc, or for a path through /proc/PID/root. Any
+ * FUSE mount then counts as a lokt mount. */
 bool mounts_is_foreign(const char *path)
 {
 	char device[DEVICE_TEXT];
@@ -134,7 +137,8 @@ bool mounts_in_container(void)
 	return pids && pids != FIRST_NAMESPACE;
 }
 
-/* A terminal or an agent inherits the variable, see systemd.exec(5). Its sandbox then has other mounts than that process. */
+/* systemd sets SYSTEMD_EXEC_PID to the pid of the service's process; see systemd.exec(5). A sandbox that the service starts
+ * inherits the variable too, so this compares the mount namespaces. */
 bool mounts_in_service(void)
 {
 	const char *pid = getenv("SYSTEMD_EXEC_PID");
@@ -142,7 +146,8 @@ bool mounts_in_service(void)
 	return pid && namespace_of(atoll(pid), "mnt") == namespace_of(process_self(), "mnt");
 }
 
-/* A volume of the mount point alone lies in the container's own root, which has nothing to receive. */
+/* Checks the mount that contains the parent folder of `point`. If the container was given only the mount point as a volume,
+ * that is the container's own root (an overlay), into which no mounts propagate from outside. */
 bool mounts_miss_next(const char *point)
 {
 	struct mount_line around;
@@ -196,7 +201,7 @@ bool mounts_is_private(const char *point)
 	return false;
 }
 
-/* Returns true for a mount of root for all users. */
+/* Returns true for a lokt mount that root has mounted for all users. Demos and bind mounts of a part do not count. */
 static bool is_roots(const struct mount_walk *walk)
 {
 	return strcmp(walk->at.type, MOUNT_TYPE) == 0 && walk->at.owner == 0 &&
@@ -204,8 +209,8 @@ static bool is_roots(const struct mount_walk *walk)
 		!mount_line_is(&walk->at, MOUNT_DEMO);
 }
 
-/* Returns true if the system has a mount, and `other` is not that one: root has one for all users, or has set one up. A mount that root
- * has set up may run as any user. */
+/* Returns true if the system has a mount of its own, and `other` is not that mount. The system's mount is one that root has
+ * mounted for all users, or has configured. A configured mount may run as any user. */
 static bool yields_to_system(const struct mount_walk *other)
 {
 	struct setup setup;
@@ -220,7 +225,8 @@ static bool yields_to_system(const struct mount_walk *other)
 	return false;
 }
 
-/* What a mount is to a command that names none. All but the first have a list in struct mounts. */
+/* Classifies a mount for a command that was given no mount point and must choose one. struct mounts has a list for each role
+ * except ROLE_NONE. */
 enum role { ROLE_NONE, ROLE_OTHERS, ROLE_DEMO, ROLE_PASSED, ROLE_USABLE };
 
 static enum role role_find(const struct mount_walk *walk)
@@ -236,7 +242,8 @@ static enum role role_find(const struct mount_walk *walk)
 		return ROLE_OTHERS;
 	if (mounted->owner != geteuid() && mounted->owner != 0 && yields_to_system(walk))
 		return demo ? ROLE_NONE : ROLE_OTHERS;
-	if (is_covered(mounted)) /* not first: another user's home may hang */
+	/* Check this only after the owner, because access to a mount point in another user's home may hang. */
+	if (is_covered(mounted))
 		return ROLE_NONE;
 	if (demo)
 		return ROLE_DEMO;
@@ -249,7 +256,8 @@ void mounts_search(struct mounts *mounts, bool (*accept)(const char *point))
 	mounts_each(walk) {
 		const struct mount_line *next = &walk.at;
 
-		/* The table changes while it is read, and so can have a mount and its successor. */
+		/* Do not count the first mount twice. It may have a bind mount. The table may also change while it is read,
+		 * and then list both a mount and its replacement at the same mount point. */
 		if (strcmp(next->device, mounts->first.device) == 0 ||
 			strcmp(next->point, mounts->first.point) == 0)
 			continue;

@@ -35,7 +35,7 @@ bool own_point_link(char link[PATH_MAX])
 	return home;
 }
 
-/* Returns the last part of `point` if the rest is `folder`, or else NULL. */
+/* If `point` is directly inside `folder`, returns its last component with the leading slash. Otherwise returns NULL. */
 static const char *child_name(const char *point, const char *folder)
 {
 	const char *slash = strrchr(point, '/');
@@ -43,7 +43,8 @@ static const char *child_name(const char *point, const char *folder)
 	return mounts_is_within(point, folder) && slash == point + strlen(folder) ? slash : NULL;
 }
 
-/* A link that was restored from another machine may have another uid. */
+/* Accepts any uid in the link's target, because the link may have been restored from a machine where the user had another
+ * uid. */
 bool own_point_is_linked(const char *point)
 {
 	char link[PATH_MAX], target[PATH_MAX] = "";
@@ -103,7 +104,8 @@ bool own_systemd_is_usable(void)
 	return strcmp(account, home) == 0;
 }
 
-/* The mount also returns if the folder has other files. In a shared home, rmdir would detach the other machines' mounts. */
+/* The shell commands that move the mount out of the home. The `;` makes them mount again even if rmdir fails because of other
+ * files. They must not be suggested for a shared home, where rmdir would detach the other machines' mounts. */
 #define MOVE "%s unmount ~" SETUP_OWN_POINT " && rmdir ~" SETUP_OWN_POINT " ~/.local/mnt; %s mount"
 #define LINGER "sudo loginctl enable-linger %s && "
 
@@ -120,7 +122,7 @@ void own_linger_advise(char *out, size_t room, const char *point)
 			word_quote(word, own_point_spell(known, point)));
 }
 
-/* lokt unmount undoes --boot, so the advice repeats that flag. */
+/* If the mount starts at boot, the advice includes --boot, because its `lokt unmount` undoes that setting. */
 void own_point_advise(char *out, size_t room, const char *point)
 {
 	char instance[INSTANCE_MAX + 1], wanted[PATH_MAX], line[REMOUNT_TEXT];
@@ -140,8 +142,9 @@ void own_point_advise(char *out, size_t room, const char *point)
 	text_append_whole(out, room, ", or move the mount: %s", line);
 }
 
-/* A backup that failed in the mount has only some of its folders. A mount refuses a malformed name with another errno, also if
- * another file system exports it again. */
+/* A backup that failed inside the mount has only some of its folders, so leases/ is not required if the folder is named lokt.
+ * The malformed name "x@=" tells a copy from a mount: a plain folder gives ENOENT, but a mount gives another errno, even if
+ * another file system exports it. */
 bool point_is_copy(const char *path)
 {
 	struct mount_line mounted;
@@ -151,7 +154,8 @@ bool point_is_copy(const char *path)
 		(entry_check(path, "leases/") == 0 || fnmatch("*/lokt", path, 0) == 0);
 }
 
-/* The copy is read-only, as the root of a mount is. Its owner can still rename it within its folder. */
+/* The advice renames the copy instead of removing it. The copy is read-only, like the root of a mount, but its owner can
+ * still rename it within its parent folder. */
 void point_copy_advise(char *out, size_t room, const char *path)
 {
 	char word[WORD_QUOTED];

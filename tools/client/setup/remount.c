@@ -13,7 +13,7 @@
 #include "mounts.h"
 #include "setup.h"
 
-/* Returns true if a shell with this PATH would run `program` for its name. */
+/* Returns true if a shell whose PATH is `folders` would find the absolute path `program` by its base name. */
 static bool program_is_on(const char *folders, const char *program)
 {
 	char path[PATH_MAX], real[PATH_MAX];
@@ -77,7 +77,7 @@ bool remount_needs_root(const char *path)
 	return errno == EACCES || (errno == EPERM && stat(dir, &st) == 0 && st.st_uid != geteuid());
 }
 
-/* Writes the command that starts a mount which is set up. */
+/* Appends to `out` the command that starts the configured mount `setup`. */
 static void setup_advise(char out[REMOUNT_TEXT], const struct setup *setup)
 {
 	char word[WORD_QUOTED];

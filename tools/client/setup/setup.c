@@ -23,7 +23,8 @@
 #define ENDED '-'
 #define INSTANCES SETUP_UNIT "?*.service"
 
-/* See systemd.unit(5). Drop-ins and state directories also stay when an instance is no longer used. */
+/* Glob patterns for the files that show an instance of loktfs@; see systemd.unit(5). The files that EDITED matches remain
+ * when an instance is no longer used, and so does its state directory. */
 #define WANTS "/{etc,run,usr/local/lib,usr/lib}/systemd/system/*.{wants,requires}/"
 #define ENABLED "{" WANTS ",/run/systemd/units/invocation:}" INSTANCES
 #define EDITED "/{etc,run}/systemd/system/" INSTANCES "{,.d}"
@@ -43,7 +44,7 @@ void path_resolve(char out[PATH_MAX], const char *path)
 	}
 }
 
-/* Notes a mount point. Returns true if it serves what is looked for. */
+/* Stores the resolved `point` in setup::point. Returns true if that mount contains setup::path, or if any mount will do. */
 static bool point_take(struct setup *setup, const char *point)
 {
 	path_resolve(setup->point, point);
@@ -62,7 +63,8 @@ static bool fstab_find(struct setup *setup)
 			point_take(setup, line->mnt_dir);
 		snprintf(setup->word, sizeof(setup->word), "%s", line->mnt_dir);
 		setup->at_boot = !hasmntopt(line, "noauto");
-		/* Such a mount is its user's, and so is its default state directory. */
+		/* With the option user or users, the user should mount it without sudo. The mount and its default state
+		 * directory belong to whoever mounts it. */
 		setup->needs_root = !hasmntopt(line, "user") && !hasmntopt(line, "users");
 	}
 	if (table)
@@ -70,7 +72,8 @@ static bool fstab_find(struct setup *setup)
 	return found;
 }
 
-/* Returns true if the instance that `file` belongs to serves what is looked for. It changes `file`. */
+/* Sets setup::word and setup::point for the instance of loktfs@ that `file` belongs to. `file` is one of systemd's files or a
+ * state directory, and is modified. Returns true if that instance's mount is the one searched for. */
 static bool unit_take(struct setup *setup, char *file)
 {
 	char *instance = strstr(file, SETUP_UNIT), point[NAME_MAX + 2];
@@ -82,7 +85,7 @@ static bool unit_take(struct setup *setup, char *file)
 			*strrchr(instance, '.') = '\0';
 		*strrchr(instance, '.') = '\0';
 		instance_unescape(point, instance);
-	} else { /* root's default state directory has other folders too */
+	} else { /* SETUP_STATES also has folders that belong to no instance */
 		*strrchr(file, '/') = '\0';
 		instance_unescape(point, instance = strrchr(file, '/') + 1);
 		if (!*setup->path && statx(AT_FDCWD, point, AT_STATX_DONT_SYNC, 0, &st) != 0)
@@ -105,8 +108,9 @@ static bool unit_find(struct setup *setup, const char *pattern)
 	return found;
 }
 
-/* Writes the path of root's note, or of this user's. Returns NULL if there is no home for it. Root's lies beside the state
- * directories, which other users may be unable to enter. */
+/* Writes and returns the path of a note, the file that saves the mount point of a user's last `lokt mount`. It is root's note
+ * if `roots` is true, or else this user's. Returns NULL if the user has no home. Root's note is outside SETUP_STATES, which
+ * other users may be unable to enter. */
 static const char *note_path(char path[PATH_MAX], bool roots)
 {
 	const char *home = roots ? "" : setup_home();
@@ -116,8 +120,9 @@ static const char *note_path(char path[PATH_MAX], bool roots)
 	return home ? path : NULL;
 }
 
-/* Appends the host name to the path of a user's note. Returns false if the home is not on a network file system. The note without
- * the name is the last of any machine, and serves one that is new or renamed. */
+/* Writes the path of this user's note for this host, which ends with the host name. Returns false for root's note, or unless
+ * the shared note is on a network file system. The shared note, without a host name, is the latest from any host, and is the
+ * fallback for a new or renamed host. */
 static bool note_path_own(char path[PATH_MAX], bool roots)
 {
 	char host[HOST_NAME_MAX + 1] = "";
@@ -130,8 +135,8 @@ static bool note_path_own(char path[PATH_MAX], bool roots)
 	return true;
 }
 
-/* Writes this user's usual mount point, and returns true if `point` is that. It may lead through a link to a folder that each
- * reboot removes. */
+/* Writes this user's default mount point, ~/.local/mnt/lokt, to `own`. Returns true if `point` is that path, as written or
+ * resolved. The path may lead through a link to a folder that each reboot removes. */
 static bool own_point_is(const char *point, char own[PATH_MAX])
 {
 	const char *home = geteuid() != 0 ? setup_home() : NULL;
@@ -142,7 +147,8 @@ static bool own_point_is(const char *point, char own[PATH_MAX])
 	return home && (strcmp(point, own) == 0 || strcmp(point, real) == 0);
 }
 
-/* Returns the first byte of a note, IN_USE or ENDED, and writes the mount point after it. Returns 0 if that is gone. */
+/* Reads the mount point from a note into `point`, and returns the note's first byte, IN_USE or ENDED. Returns 0 if there is
+ * no note, or if its mount point no longer exists and is not the user's default one. */
 static char note_read(char point[PATH_MAX], bool roots)
 {
 	char path[PATH_MAX], *text = note_path_own(path, roots) ? json_slurp(path) : NULL, mark = 0;
@@ -191,7 +197,7 @@ void setup_note(const char *point)
 	note_write(own_point_is(point, own) ? own : point, IN_USE);
 }
 
-/* Once root has ended a mount on purpose, only the remains at the usual mount point count, unless another is asked for. */
+/* After root's `lokt unmount`, a search for any mount accepts leftovers (SETUP_EDITED, SETUP_STATE) only for SETUP_POINT. */
 enum setup_kind setup_find(struct setup *setup, const char *path)
 {
 	char noted[PATH_MAX];
