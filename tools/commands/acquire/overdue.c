@@ -29,7 +29,7 @@ static void ignored_say(const char *names, const char *why)
 	say("%s: --overdue-after has no effect: %s", names, why);
 }
 
-/* Returns the time of a record's watch, or 0 if it has none. */
+/* Returns the overdue time of a job record, or 0 if the job is not watched. */
 static int64_t watch_ms(const cJSON *record)
 {
 	return json_int(json_object(record, "watch"), "overdue_ms", 0);
@@ -63,8 +63,8 @@ static void counts_say(const char *name, int64_t old_ms, int64_t new_ms)
 		name);
 }
 
-/* Returns true if the flag has an M that could mean minutes or months. It is clear after weeks, days or hours, and in ISO
- * 8601. */
+/* Returns true if the value of --overdue-after has an M that could mean minutes or months. An M is not ambiguous after weeks,
+ * days or hours, or in an ISO 8601 duration. */
 static bool unit_is_ambiguous(void)
 {
 	const char *unit = strpbrk(overdue_text, "MPpWwDdHh");
@@ -82,7 +82,8 @@ void overdue_unit_warn(const char *name, int64_t ms)
 			overdue_text, time);
 }
 
-/* `record` has the name's watch, or is NULL. No request changes a declared watch. Returns true if a watch begins. */
+/* Prints the warnings and hints about what the request does to the watch of `name`. `record` is the job's record, or NULL. A
+ * request never changes a watch that a declaration sets. Returns true if the request starts a new watch. */
 static bool watch_announce(const char *name, const cJSON *record, const struct request *request,
 	bool lease, bool hints)
 {
@@ -107,8 +108,9 @@ static void reboot_warn(const struct mount *mount)
 	cJSON_Delete(summary);
 }
 
-/* This comes before the request, since the watch stays if the user interrupts the wait. It reads all records, because a
- * cluster's host would wait for etcd before it says that one name has none. */
+/* Calls watch_announce() for each requested name that the caller may lock. This happens before the request, since the watch
+ * stays even if the user interrupts the wait. It reads all records at once, because in a cluster, reading the record of a
+ * name that has none would wait for etcd. */
 static void watches_announce(
 	const struct mount *mount, const struct request *request, bool lease, bool hints)
 {
@@ -158,7 +160,8 @@ static bool watches_are_full(const cJSON *records, const cJSON *summary, int64_t
 	return slash && (own >= atol(limits) || (uid != 0 && all >= atol(slash + 1)));
 }
 
-/* Says why names have no watch. Without a known cause it says nothing: the user may have ended the watch during the wait. */
+/* Warns that --overdue-after had no effect on `names`, and says why. If no cause is found it prints nothing, because the user
+ * may have ended the watch during the wait. */
 static void absence_say(
 	const struct mount *mount, const cJSON *summary, const char *names, int64_t uid)
 {
@@ -183,8 +186,8 @@ struct watch_check {
 	bool remind;  /* the caller has just got a lease */
 };
 
-/* Warns if one name has no watch. After a refusal it reads all records, because a look-up of jobs/NAME would hide that refusal
- * in the file `why`. */
+/* Warns if `name` is not watched. For a new lease, it also warns if the job's last run ended without an exit code. After a
+ * refusal it reads all records, because a look-up of jobs/NAME would hide that refusal in the file `why`. */
 static void name_confirm(
 	const struct watch_check *check, const cJSON *summary, const char *name, int64_t uid)
 {
@@ -201,7 +204,8 @@ static void name_confirm(
 	cJSON_Delete(records);
 }
 
-/* The caller may hold the lock. So it asks for no name while a host is old: each would be missing, and wait for etcd. */
+/* Warns about each requested name that is not watched. If an old host keeps the cluster from having records, it skips the
+ * look-ups of single names. Each would wait for etcd in vain, while the caller may be holding the lock. */
 static void watches_confirm(const struct watch_check *check)
 {
 	const struct mount *mount = check->grant->mount;

@@ -27,7 +27,8 @@ struct look {
 	bool under_lease;
 };
 
-/* Returns true if the caller runs under a hold of this name. It would wait for itself. */
+/* Returns true if the caller runs under a hold or lease of `name` on the private mount. Waiting for that lock would mean
+ * waiting for itself. */
 static bool is_entered(const struct look *look, const cJSON *status, const char *name)
 {
 	struct caller caller;
@@ -39,14 +40,16 @@ static bool is_entered(const struct look *look, const cJSON *status, const char 
 	return look->under_lease && caller_lease(&caller, status);
 }
 
-/* Shared holders admit another, unless a waiter would follow them. A pool admits none, since both mounts number from 0. */
+/* Returns true if the request can share the lock with its holders on the private mount: both are shared, and nobody waits
+ * ahead. A pool is never shared in this way, because each mount numbers its slots from 0. */
 static bool is_shared(const struct look *look, const cJSON *status)
 {
 	return look->request->shared && json_is(json_object(status, "holder"), "mode", "shared") &&
 		lock_of(status).ahead == 0;
 }
 
-/* Two mounts of one cluster do exclude each other. */
+/* Returns true if the private mount and the system's mount belong to the same cluster. The cluster then already makes their
+ * holders block each other. */
 static bool is_same_cluster(const struct look *look)
 {
 	cJSON *own = cluster_read(&look->own), *system = own ? cluster_read(look->system) : NULL;
@@ -58,7 +61,8 @@ static bool is_same_cluster(const struct look *look)
 	return same;
 }
 
-/* Runs in timed_call(). Returns "NAME is held by …" for the first name in use, or "". */
+/* Returns "NAME is held by …" for the first requested name that is blocked on the private mount, or "" if none is. Returns
+ * NULL on failure. Runs in the child process of timed_call(). */
 static char *obstacle_read(const void *data)
 {
 	const struct look *look = data;
@@ -92,7 +96,8 @@ static void unread_warn(const char *point, int err)
 	warned = true;
 }
 
-/* The job must still inherit the caller's handling of SIGCHLD. */
+/* Checks the requested locks on one private mount, with a time limit, and fills in `text` if one is held. Restores the action
+ * of SIGCHLD, which timed_call() changes, because the job must inherit the original. */
 static enum private_state state_read(char text[PRIVATE_TEXT], const struct look *look)
 {
 	struct sigaction chld;

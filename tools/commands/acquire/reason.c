@@ -23,7 +23,8 @@ struct delivery {
 	char reason[REASON_MAX + 1];
 };
 
-/* Returns the length of a longer text after a cut between two characters. A character has up to three further bytes. */
+/* Returns the length at which to cut a text that is longer than REASON_MAX, so that no UTF-8 character is split. A character
+ * has up to three continuation bytes. */
 static size_t cut_find(const char *text)
 {
 	size_t len = REASON_MAX;
@@ -33,7 +34,8 @@ static size_t cut_find(const char *text)
 	return len;
 }
 
-/* A refused write can release a lease only through the descriptor that took it, so this opens another. */
+/* Sends the daemon the reason for a lease, and returns 0 or an errno. It opens the lease again, because a refused write
+ * through the descriptor that took the lease could release it. */
 static int lease_give(const struct grant *grant, const char *reason)
 {
 	char name[NAME_MAX + 1];
@@ -58,7 +60,8 @@ static int hold_give(const struct grant *grant, const char *reason)
 	return err && !records_are_offered(grant->mount) ? EOPNOTSUPP : err;
 }
 
-/* For timed_call(). Returns "", or why the daemon or a host is too old. */
+/* Sends the reason, in the child process of timed_call_in_ttl(). Returns "" on success, an explanation if the daemon or a
+ * cluster host is too old, or else NULL with errno set. */
 static char *delivery_run(const void *data)
 {
 	const struct delivery *delivery = data;
@@ -80,7 +83,7 @@ static char *delivery_run(const void *data)
 	return strdup(why);
 }
 
-/* Returns true if the reason has arrived, or false after a warning. */
+/* Sends the reason with a time limit. Returns true if the daemon has accepted it, or false after a warning. */
 static bool delivery_make(const struct delivery *delivery)
 {
 	const struct hold *hold = delivery->grant->hold;

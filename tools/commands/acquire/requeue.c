@@ -25,12 +25,12 @@
 #include "private.h"
 
 #define OUTAGE_MS 60000 /* how long a waiter waits for the daemon */
-#define LOOK_MS 100     /* between two looks for it */
-#define BOOT_LOOKS 10   /* between two questions to systemd */
-#define SERVED_MS 1000  /* a request that lasted so long has found a daemon that serves */
+#define LOOK_MS 100     /* the pause between two checks while waiting */
+#define BOOT_LOOKS 10   /* systemd is asked again after this many checks */
+#define SERVED_MS 1000  /* a request that lasted this long has reached a running daemon */
 #define SKEW_MS 2000    /* how far a cluster's time may be from this host's */
-#define LATE_MS 250     /* after a timeout, for the daemon's own answer */
-#define LATEST_RULES 4  /* the first version of the rules that logs `latest` */
+#define LATE_MS 250     /* extra time after a timeout, so that the daemon can answer first */
+#define LATEST_RULES 4  /* the first version of the cluster's rules that logs `latest` */
 
 void requeue_begin(struct requeue *requeue)
 {
@@ -52,11 +52,12 @@ struct supersede_search {
 	const struct requeue *requeue;
 	struct caller caller;
 	char name[NAME_MAX + 1]; /* the first of the names */
-	bool logged;             /* each grant since our request says whether it had `latest` */
+	/* True if the log says of each grant since our request whether it had `latest`. */
+	bool logged;
 	bool found;
 };
 
-/* Returns true if a waiter or an event is of the same user and the same names. */
+/* Returns true if a waiter or an event has the same user and the same lock names as our request. */
 static bool is_rival(const struct supersede_search *search, const cJSON *item)
 {
 	const char *names = search->requeue->request->names;
@@ -71,7 +72,8 @@ static bool is_rival(const struct supersede_search *search, const cJSON *item)
 	return same && (size_t)json_count(item, "names") == names_count(names);
 }
 
-/* Returns supersede_search::logged. If the settings have changed meanwhile, the rules may have been older. */
+/* Returns true if the log says of each grant since our request whether it had `latest`. That needs LATEST_RULES, and no
+ * change of the settings since the request, because the rules may have been older before the change. */
 static bool is_latest_logged(const struct requeue *requeue)
 {
 	char *summary = mount_summary(requeue->mount);
@@ -85,7 +87,8 @@ static bool is_latest_logged(const struct requeue *requeue)
 		!history_mentions(requeue->mount, &requeue->bookmark, "\"event\":\"settings\"");
 }
 
-/* Where the log does not say whether a grant had `latest`, any grant of our mode counts. */
+/* Returns true if the grant `event` was requested with `latest`. If the log may not record that option, any grant in the same
+ * mode as our request (shared or exclusive) counts. */
 static bool had_latest(const struct supersede_search *search, const cJSON *event)
 {
 	const bool shared = json_is(event, "mode", "shared");
@@ -94,7 +97,8 @@ static bool had_latest(const struct supersede_search *search, const cJSON *event
 		(!search->logged && shared == search->requeue->request->shared);
 }
 
-/* Looks for a later request with `latest` that has passed ours. */
+/* Sets supersede_search::found if `event` is the grant of a rival request with `latest` that was made after ours. This is a
+ * callback for history_since(). */
 static bool grant_see(cJSON *event, void *data)
 {
 	struct supersede_search *search = data;
@@ -108,7 +112,9 @@ static bool grant_see(cJSON *event, void *data)
 	return false;
 }
 
-/* The mount forgets an interrupted waiter after a second. It would then take the next request for the newest. */
+/* Returns true if another request with `latest` has replaced our interrupted one, and is now waiting or has been granted. The
+ * client must check this itself: the mount forgets an interrupted waiter after a second, and would then treat our repeated
+ * request as the newest. */
 static bool is_superseded(const struct requeue *requeue)
 {
 	struct supersede_search search = {.requeue = requeue};
@@ -131,7 +137,7 @@ static bool is_superseded(const struct requeue *requeue)
 	return search.found;
 }
 
-/* Returns true once a daemon serves the mount again, with its state. */
+/* Returns true if a daemon answers on the mount again and, in a cluster, has loaded the cluster's state. */
 static bool is_back(const struct requeue *requeue)
 {
 	char name[NAME_MAX + 1];
@@ -146,7 +152,8 @@ static bool is_back(const struct requeue *requeue)
 	return back;
 }
 
-/* Another log knows nothing of the holders that this waiter waited for. */
+/* Returns true if the mount still has the same audit log, or belongs to the same cluster, as before our request. A daemon
+ * with another log knows nothing of the holders that we were waiting for. */
 static bool is_same_service(const struct requeue *requeue)
 {
 	if (!*requeue->cluster)
@@ -166,7 +173,7 @@ static int64_t timeout_left_ms(const struct requeue *requeue)
 	return requeue->began_ms + requeue->timeout_ms - monotonic_ms();
 }
 
-/* Sleeps until the next look for the daemon. Returns false if the wait is over. */
+/* Sleeps until the next check for the daemon. Returns false once the request's timeout or OUTAGE_MS has run out. */
 static bool outage_sleep(const struct requeue *requeue)
 {
 	usleep(LOOK_MS * 1000);
@@ -182,7 +189,8 @@ static void timeout_shorten(const struct requeue *requeue)
 		requeue->request->timeout_ms = left_ms > 0 ? left_ms : 1;
 }
 
-/* Reads the mount's default for a request without a timeout, since a repeated request would get all of it again. */
+/* If the request has no timeout of its own, sets requeue::timeout_ms to the mount's default. Without this, each repeated request
+ * would get the whole default again. */
 static void timeout_resolve(struct requeue *requeue)
 {
 	if (requeue->timeout_ms != DURATION_UNSET)
@@ -194,9 +202,11 @@ static void timeout_resolve(struct requeue *requeue)
 	cJSON_Delete(summary);
 }
 
-/* Only the same spec gets its place back, so the next request must keep its timeout. But a pause may have lasted over a
- * second, and the mount then starts that timeout anew. So a timer ends the request, and a last one gets the rest of the time.
- * Returns 0 if the request is to be made again, or else its errno. */
+/* Prepares to repeat an interrupted request. Returns 0, or ECANCELED if a newer request with `latest` has replaced it.
+ *
+ * Only an identical request gets its place in the queue back, so the repeated request keeps its original timeout. But after a
+ * pause of over a second, the mount starts that timeout anew. So a timer interrupts the request when the original time is up,
+ * and the next call here sets a minimal timeout for one last request. */
 static int pause_end(struct requeue *requeue)
 {
 	if (!requeue->waits)
@@ -218,9 +228,9 @@ static bool is_gone(int err)
 	return err == ESHUTDOWN || err == ENOTCONN || err == ECONNABORTED;
 }
 
-/* Waits for a mount that was missing or dead at the start, if it can be expected. With a timeout, that is a mount that was
- * named, is dead or is set up on this machine. Without one, its unit must be about to start. Each look resolves the path
- * again. Returns as mount_look(). */
+/* Waits for a mount that was missing or dead when the command started, if it can be expected to come up. A request with a
+ * timeout waits if the mount was named, is dead, or is configured on this machine. A request without one waits only while the
+ * mount's systemd unit is about to start. Each check resolves the path again. Returns what mount_look() returns. */
 static int arrival_await(struct requeue *requeue, struct mount *mount, const char *flag)
 {
 	const bool timed = requeue->timeout_ms != DURATION_UNSET;
@@ -253,13 +263,14 @@ int requeue_find_mount(struct mount *mount, const char *flag, struct request *re
 	if ((is_gone(err) || err == ENOENT) && !request->try && !request->latest &&
 		request->timeout_ms != 0)
 		err = arrival_await(&requeue, mount, flag);
-	if (err > 0) /* the unit may just have started; otherwise this says what is wrong */
+	/* Try once more, since the unit may just have started. If that fails, mount_find() says what is wrong. */
+	if (err > 0)
 		err = mount_find(mount, flag);
 	return err == 0 && mount_accept(mount) ? CODE_OK : CODE_ERROR;
 }
 
-/* Waits while a name is held on a private mount, as `text` says. If that mount then dies or hangs, its job may still run.
- * Returns an exit code. */
+/* Waits until the requested locks are free on the user's private mounts. `text` names the holder. The wait goes on if that
+ * mount dies or hangs, because its job may still run. Returns an exit code. */
 static int private_await(struct requeue *requeue, char text[PRIVATE_TEXT], bool under_lease)
 {
 	if (requeue->request->latest) { /* only a queue knows which waiter is the latest */
@@ -301,7 +312,8 @@ int requeue_heed_private(const struct mount *mount, struct request *request, boo
 	return CODE_HELD;
 }
 
-/* Waits for the next daemon. Returns 0 if the request is to be made again, or else its errno. */
+/* Waits for the daemon to restart. Returns 0 if the request should be repeated, ENOTCONN if the time runs out, or EXDEV if
+ * the new daemon has another log or cluster. */
 static int outage_await(struct requeue *requeue)
 {
 	if (!requeue->outage_ms || monotonic_ms() - requeue->asked_ms >= SERVED_MS) {
@@ -312,7 +324,8 @@ static int outage_await(struct requeue *requeue)
 			mount_blindness_say(requeue->mount);
 		}
 	}
-	for (int others = 0; others < 2;) { /* a daemon that is stopping can seem to be another */
+	/* A daemon that is stopping can seem to have another log, so EXDEV needs two such answers in a row. */
+	for (int others = 0; others < 2;) {
 		if (!outage_sleep(requeue))
 			return ENOTCONN;
 		others = is_back(requeue) ? others + 1 : 0;

@@ -19,7 +19,8 @@ static bool ends_with(pid_t parent)
 	return prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent;
 }
 
-/* The teller shares errno with the waiter, so it must not use sleep(3), which saves errno and writes it back. */
+/* Sleeps, and returns false if the sleep was interrupted. It avoids sleep(3), which saves errno and writes it back, because
+ * the teller shares errno with the waiter. */
 static bool nap(unsigned seconds)
 {
 	return nanosleep(&(struct timespec){.tv_sec = seconds}, NULL) == 0;
@@ -51,7 +52,9 @@ static int teller_run(void *data)
 	copy_run(waiting_say, waiting);
 	while (waiting->news && waiting->news->pause_s > 0 && nap(waiting->news->pause_s))
 		copy_run(waiting_renew, waiting);
-	for (;;) /* the kernel may reap it at its exit, and its pid must stay its own */
+	/* Never exit. The kernel might reap the teller at once, and teller_stop() could then kill a process that has reused
+	 * its pid. */
+	for (;;)
 		pause();
 }
 
@@ -65,7 +68,8 @@ void orphans_reap(void)
 	}
 }
 
-/* Returns memory that the teller's copies share, or NULL. */
+/* Allocates a struct waiting_news in memory that the children of copy_run() share with the teller. Returns NULL on
+ * failure. */
 static struct waiting_news *news_share(void)
 {
 	void *news = mmap(NULL, sizeof(struct waiting_news), PROT_READ | PROT_WRITE,

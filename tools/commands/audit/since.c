@@ -15,7 +15,7 @@
 #include "core/base/err.h"
 #include "explain/event.h"
 
-/* Clears the name at `data` if the event is about it. */
+/* Clears the pointer to a name at `data` if the event concerns that lock. This is a callback for history_since(). */
 static bool name_see(cJSON *event, void *data)
 {
 	const char **name = data;
@@ -25,7 +25,7 @@ static bool name_see(cJSON *event, void *data)
 	return false;
 }
 
-/* Returns true if a word is the name of a remembered job, or of a lock in the log. */
+/* Returns true if `word` is the name of a job that has a record, or of a lock in the audit log. */
 static bool is_known(const char *word, const char *where)
 {
 	struct mount mount;
@@ -45,7 +45,8 @@ static bool is_name(const char *word, const char *where)
 	return !word[strspn(word, "0123456789")] || is_known(word, where);
 }
 
-/* Returns true if a NAME is among the words that could continue a duration. The number in `1 h 30 min` is none. */
+/* Returns true if one of the words that could continue a duration is a NAME instead. A bare number counts as a NAME only in
+ * the last word, so the 30 in `1 h 30 min` does not. */
 static bool words_have_name(char *const words[], int count, const char *where)
 {
 	for (int i = 0; i + 1 < count; i++)
@@ -57,7 +58,8 @@ static bool words_have_name(char *const words[], int count, const char *where)
 /* Parses the value of a flag. Returns false if it is invalid. */
 typedef bool value_parse(const char *text, int64_t *ms);
 
-/* Parses the flag's value with as many of the next operands as continue it. Returns their number, or -1 if none is valid. */
+/* Parses the flag's value together with the operands that follow it, and takes the longest sequence that is valid. Returns
+ * the number of operands in that sequence, or -1 if no sequence is valid. */
 static int words_join(const struct args *args, value_parse *parse, int64_t *ms)
 {
 	char **words = args->operands + args->before_begun, joined[256] = "";
@@ -81,7 +83,8 @@ static void words_remove(struct args *args, int taken)
 		(size_t)(args->noperands - args->before_begun) * sizeof(*words));
 }
 
-/* Reads a duration of any length, so that the unit of one that is too long does not become a NAME. */
+/* Parses a duration without an upper limit. With a limit, the unit of a duration that is too long would be mistaken for a
+ * NAME. */
 static bool span_parse(const char *text, int64_t *ms)
 {
 	uint64_t read;
@@ -92,7 +95,8 @@ static bool span_parse(const char *text, int64_t *ms)
 	return true;
 }
 
-/* Returns true for a number and a unit that a duration cannot have, as in `1 month`. They are not seconds and a NAME. */
+/* Returns true if the flag's value is a bare number and the next operand is a unit of time, as in `1 month`. The callers
+ * refuse such a pair if they could not parse it, rather than read it as a number of seconds and a NAME. */
 static bool unit_is_left(const struct args *args, const char *where)
 {
 	static const char *const units[] = {"month", "months", "year", "years"};
