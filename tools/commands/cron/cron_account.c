@@ -15,9 +15,10 @@
 #include "crontab.h"
 #include "skip_reason.h"
 
-#define CHECK_MS 60000 /* for one line; a user's home may be on a server that hangs */
+#define CHECK_MS 60000 /* the limit for checking one line; a user's home may hang */
 
-/* In a sticky directory, such as /tmp, users cannot replace root's files. */
+/* Returns true if a user other than root may change this file or directory. A sticky directory of root's, such as /tmp,
+ * counts as safe, because other users cannot replace root's files in it. */
 static bool others_may_change(const struct stat *st)
 {
 	if (st->st_uid != 0)
@@ -48,7 +49,8 @@ const char *replaceable_part_find(const char *path)
 		*target == '/' ? str("%s", target) : str("%s/%s", parent, target));
 }
 
-/* Runs in a child process, which becomes the line's user. Returns the note, "" if there is none, or NULL with errno set. */
+/* Calls skip_reason_find() as the user of a crontab line, so it must run in a child process. Returns an allocated copy
+ * of the reason to skip the line, "" if there is none, or NULL with errno set. */
 static char *user_check(const void *data)
 {
 	const struct cron_candidate *candidate = data;

@@ -10,7 +10,8 @@
 /* Matches the header that people write into their templates, but not a remark such as "no longer managed by Ansible". */
 #define MANAGED_BY(tool) "(^\\W*|[Tt]his file is )[Mm]anaged by " tool
 
-/* Each member but `tool` is an expression that matches a comment, or NULL. */
+/* The comments with which each tool marks the crontab lines that it writes. Each member but `tool` is a regular
+ * expression that matches such a comment, or NULL. */
 static const struct cron_marker {
 	const char *tool;
 	const char *job;         /* marks the next job; variables may come between them */

@@ -1,4 +1,4 @@
-/* See skip_reason.h. No rule parses the shell's syntax, so each also applies inside quotes. */
+/* See skip_reason.h. The checks do not parse the shell's syntax, so they also match text inside quotes. */
 #include "skip_reason.h"
 
 #include <errno.h>
@@ -21,7 +21,7 @@
 #define LOKT ANY_WORD("lokt|loktfs")
 #define ALERT "--trouble\\b|\\bchat-alert\\.sh\\b"
 
-/* Matches the commands test and [. It spares `test -x FILE`, since a missing program is a true failure. */
+/* Matches the commands test and [, except for `test -x FILE`, since a missing program is a real failure. */
 #define TEST "(\\[|" BEFORE_WORD "test)\\s+([^[:space:]-]|-[^x]|-x\\s+\\S+\\s+-a\\s)"
 
 /* Matches an assignment to a variable whose name suggests a secret. A lower-case name counts only before the program, since a
@@ -32,7 +32,8 @@
 /* Matches echo and brace expansions, which bash treats differently from dash. */
 #define ECHO_OR_BRACES "\\becho\\b|\\{\\S*(,|\\.\\.)\\S*\\}"
 
-/* Matches a command whose only pipe feeds a program that reads all its input. There pipefail reports only true failures. */
+/* Matches a command whose only pipe feeds a program that reads all its input. The writer then gets no SIGPIPE, so
+ * pipefail reports only real failures. */
 #define SAFE_PIPE                                                                                  \
 	"^[^|]*\\|\\s*(/[^[:space:]|;'\"]*/"                                                       \
 	")?(gzip|bzip2|xz|zstd|tee|logger)([[:space:]>)][^|;'\"]*)?$"
@@ -95,7 +96,8 @@ static bool has_unknown_shell(const struct cron_candidate *candidate)
 	return !shell_matches(candidate, "^(sh|dash|ash|bash|zsh)$");
 }
 
-/* Once guarded, a command with a pipe runs under bash -o pipefail. Bash's echo and expansions differ from dash's and zsh's. */
+/* Returns true if the command has a | and cannot safely run under bash -o pipefail, as it would once guarded. One risk
+ * is that bash's echo and expansions differ from those of dash and zsh. */
 static bool has_unsafe_pipe(const struct cron_candidate *candidate)
 {
 	const char *command = candidate->line->command, *pipe = strchr(command, '|');
@@ -112,7 +114,8 @@ static bool has_foreign_redirection(const struct cron_candidate *candidate)
 	return strstr(candidate->line->command, "&>") && !shell_matches(candidate, "^(bash|zsh)$");
 }
 
-/* Cron's shell opens the log before it starts guard, so such a job would never appear in lokt jobs. */
+/* Returns true if the command appends to a log file that cannot be written. Cron's shell opens the log before it starts
+ * guard, so such a job would never appear in lokt jobs. */
 static bool has_unwritable_log(const struct cron_candidate *candidate)
 {
 	const char *log = guarded_command_log(candidate->line->command);
@@ -155,7 +158,8 @@ static bool is_barred(const struct cron_candidate *candidate)
 		(guarded->shared && declared_size(candidate->mount, guarded->name) > 1);
 }
 
-/* The first row that applies gives the note, so a row may rely on those above it. */
+/* The reasons to leave a line unconverted. They are tried in order, and the first that applies supplies the message. So
+ * a check may assume that the line has passed those above it. */
 static const struct skip_reason {
 	bool (*applies)(const struct cron_candidate *candidate);
 	const char *expression; /* matched against the command, if `applies` is NULL */

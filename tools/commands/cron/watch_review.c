@@ -18,7 +18,7 @@
 struct watched_line {
 	size_t number; /* from 1 */
 	const char *name, *schedule;
-	uint64_t time_ms; /* 0 if it is missing or unreadable */
+	uint64_t time_ms; /* its --overdue-after; 0 if that is missing or unreadable */
 };
 
 static uint64_t time_parse(const char *text)
@@ -29,7 +29,7 @@ static uint64_t time_parse(const char *text)
 	return ms;
 }
 
-/* Sorts by name, and puts a name's largest time first. */
+/* Orders lines by lock name for qsort(3). Within a name, the largest --overdue-after comes first. */
 static int watched_compare(const void *a, const void *b)
 {
 	const struct watched_line *x = a, *y = b;
@@ -40,7 +40,8 @@ static int watched_compare(const void *a, const void *b)
 	return (x->time_ms < y->time_ms) - (x->time_ms > y->time_ms);
 }
 
-/* Returns zeros if a schedule is unreadable. */
+/* Measures the gaps between the runs of a job that consists of `count` crontab lines. Returns zeros if one of their
+ * schedules cannot be parsed. */
 static struct cron_gaps watched_gaps(const struct watched_line *job, size_t count)
 {
 	struct cron_schedule *schedules = memory_require(calloc(count, sizeof(*schedules)));
