@@ -24,7 +24,7 @@
 #include "file.h"
 #include "report.h"
 
-/* The command line. A text is NULL if it is not given. */
+/* The parsed arguments of lokt declare. A string is NULL if the user did not give it. */
 struct wish {
 	const char *pattern, *where, *user, *group, *size, *description;
 	uint32_t uid, gid, slots; /* the numbers for `user`, `group` and `size` */
@@ -45,7 +45,8 @@ static bool number_read(const char *text, uint32_t *number)
 	return *text && !text[strspn(text, "0123456789")] && value < UINT32_MAX;
 }
 
-/* Looks up the user and the group, as chown(1) does. Returns false after a message. */
+/* Sets `uid` and `gid` in `wish` from --user and --group. As in chown(1), each is tried as a name first, and then as a
+ * number. Returns false after a message. */
 static bool ids_find(struct wish *wish)
 {
 	const struct passwd *user = wish->user ? getpwnam(wish->user) : NULL;
@@ -63,7 +64,8 @@ static bool ids_find(struct wish *wish)
 	return false;
 }
 
-/* Returns an exit code, after a message unless that is CODE_OK. */
+/* Validates the arguments, and converts --slots, --user and --group to numbers. Returns CODE_OK, or another exit code
+ * after a message. */
 static int wish_check(struct wish *wish, const struct args *args)
 {
 	const bool changes = wish->user || wish->group || wish->everyone || wish->size ||
@@ -142,7 +144,7 @@ static void rights_apply(const struct wish *wish, struct declared_file *file)
 		file->mode |= S_IWGRP;
 	}
 	if (wish->everyone && !(file->mode & S_IWGRP))
-		file->gid = 0; /* a group that may write may also freeze */
+		file->gid = 0; /* root's group, since the file's group may also freeze */
 	if (wish->everyone)
 		file->mode |= S_IWGRP | S_IWOTH;
 }
@@ -163,7 +165,8 @@ static void wish_apply(const struct wish *wish, struct declared_file *file)
 		file->description[file->len++] = '\n';
 }
 
-/* The other hosts of a cluster may have other users. */
+/* Returns true if more than one user may use the mount, or if that is not known. A cluster always counts, because its
+ * other hosts may have other users. */
 static bool has_many_users(const struct mount *mount)
 {
 	struct mount_line mounted;
@@ -173,14 +176,16 @@ static bool has_many_users(const struct mount *mount)
 		cluster_detect(mount, &cluster) != 0 || cluster;
 }
 
-/* A removal asks for no size. */
+/* Prints why the mount has refused to remove a declaration, and returns the exit code. It clears `terms.slots` first,
+ * because a removal does not ask for a pool size. */
 static int removal_refuse(const struct mount *mount, struct terms terms, int err)
 {
 	terms.slots = 0;
 	return declared_refuse(mount, &terms, err);
 }
 
-/* Makes, changes or removes the file. Returns an exit code, after a message unless that is CODE_OK. */
+/* Creates, changes or removes the declaration's file in declared/. Returns CODE_OK, or another exit code after a
+ * message. */
 static int wish_fulfil(
 	const struct wish *wish, const struct mount *mount, int dir, const cJSON *jobs)
 {
@@ -189,7 +194,7 @@ static int wish_fulfil(
 
 	strcpy(old.terms.pattern, wish->pattern);
 	if (there)
-		declared_load(&old, dir, there); /* a description that it cannot read stays */
+		declared_load(&old, dir, there); /* an unreadable description is kept */
 	if (!there && wish->remove) {
 		say("%s has no declaration of its own; to list the declarations: %s declare",
 			wish->pattern, advice_lokt());

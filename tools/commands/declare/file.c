@@ -91,10 +91,12 @@ static void name_spell(char name[NAME_MAX + 1], const struct terms *terms)
 		text_append(name, NAME_MAX + 1, "%coverdue=%s", terms->slots ? ',' : '@', time);
 }
 
-/* Sets the owners, the mode and the contents where they differ. Returns false with errno set. */
+/* Changes the owner, group, mode and description of the open declaration file `fd`, where `new` differs from `old`.
+ * Returns false with errno set if that fails. */
 static bool file_change(int fd, const struct declared_file *old, const struct declared_file *new)
 {
-	/* The old group would be shut out between the next two steps. */
+	/* If a group's lock is being opened to everyone, set the mode first. Otherwise the old group would have no
+	 * access between the fchown() and the fchmod() below. */
 	if ((old->mode & S_IWGRP) && (new->mode &S_IWOTH) && old->gid != new->gid &&
 		fchmod(fd, new->mode) < 0)
 		return false;
@@ -108,8 +110,8 @@ static bool file_change(int fd, const struct declared_file *old, const struct de
 			fsync(fd) == 0);
 }
 
-/* Returns true if a lock is in use with another size than these terms of a prefix would give it. A declaration of its own name or
- * of a longer prefix keeps governing the lock. */
+/* Returns true if the prefix declaration `terms` would change the number of slots of a lock that is in use. A lock is
+ * not affected if its own name or a longer prefix is declared. */
 static bool lock_is_resized(const struct lock_view *lock, const struct terms *terms)
 {
 	const struct party user = party_of(lock->holder.json ? lock->holder.json : lock->next);
@@ -120,7 +122,8 @@ static bool lock_is_resized(const struct lock_view *lock, const struct terms *te
 		(!lock->declared || freeze_covers(governing, terms->pattern));
 }
 
-/* Returns the name whose size the terms cannot change, or "" if that is not known. */
+/* Returns the name of the lock that is in use with a different number of slots than `terms` asks for, or "" if that
+ * lock is not known. */
 static const char *resized_name(const struct mount *mount, const struct terms *terms)
 {
 	if (!freeze_is_prefix(terms->pattern))
@@ -164,7 +167,8 @@ int declared_refuse(const struct mount *mount, const struct terms *terms, int er
 	return err == EBUSY ? CODE_HELD : CODE_ERROR;
 }
 
-/* A name with a leading dot declares nothing, so the file is complete before it takes effect. */
+/* Creates a declaration under a temporary name, and then renames it. The mount does not treat a name with a leading dot
+ * as a declaration, so the file is complete before it takes effect. Returns an exit code. */
 static int file_create(const struct mount *mount, int dir, const struct declared_file *new)
 {
 	const struct declared_file blank = {.uid = UINT32_MAX, .mode = UINT32_MAX & ~S_IWGRP};
@@ -187,7 +191,8 @@ static int file_create(const struct mount *mount, int dir, const struct declared
 	return code;
 }
 
-/* The terms come first, since the mount refuses those most often. */
+/* The slots and the overdue time are part of the file's name. The rename comes before the other changes, since it is
+ * the step that the mount refuses most often. */
 int declared_put(const struct mount *mount, int dir, const struct declared_file *old,
 	const struct declared_file *new)
 {

@@ -23,7 +23,7 @@
 struct search {
 	const cJSON *before, *after;
 	uid_t mount_uid;
-	cJSON *verdicts; /* an object with a Boolean for each "UID NAME" that was looked at */
+	cJSON *verdicts; /* maps each checked "UID NAME" to whether that user lost access */
 };
 
 static bool may_take(const cJSON *jobs, const char *name, uid_t uid)
@@ -32,7 +32,8 @@ static bool may_take(const cJSON *jobs, const char *name, uid_t uid)
 		policy_declared(&(struct policy){.records = jobs}, name), uid);
 }
 
-/* A container or a service may have a group that its user's account lacks. */
+/* Returns true if the local process behind `item`, such as a holder or waiter, may still take the lock. A process in a
+ * container or a service may have a Unix group that its user's account lacks. */
 static bool process_keeps(const struct search *search, const char *name, const cJSON *item)
 {
 	const cJSON *declared = policy_declared(&(struct policy){.records = search->after}, name);
@@ -41,7 +42,8 @@ static bool process_keeps(const struct search *search, const char *name, const c
 	return pid > 0 && declared_admits_process(declared, pid);
 }
 
-/* Returns true if the user of an item loses the right to a name, and says so the first time. */
+/* Returns true if the changed declaration stops the user of `item` from taking the lock `name`. `item` is a JSON object
+ * with a "uid", such as a holder. The warning is printed only once for each user and lock. */
 static bool user_check(struct search *search, const char *name, const cJSON *item)
 {
 	const uid_t uid = (uid_t)json_int(item, "uid", 0);
@@ -64,7 +66,9 @@ static bool user_check(struct search *search, const char *name, const cJSON *ite
 	return loses;
 }
 
-/* Without the token, unlock --force would also break the holds of rightful users. They may have the same label. */
+/* If `item` is a hold, lease, cooldown or freeze of a user who has lost access, prints the command that ends it. An
+ * unlock command includes the token, since --force would otherwise also break the holds of permitted users, who may
+ * have the same owner label. */
 static void remnant_say(
 	struct search *search, const char *name, const cJSON *item, const char *kind)
 {
@@ -93,7 +97,8 @@ static void lock_check(struct search *search, const cJSON *lock)
 		user_check(search, name, waiter);
 }
 
-/* A bare open leaves no record of a job, so only the log has its user. */
+/* Checks the user of an "acquire" event from the log; a callback for history_each(). A program that opens the lock's
+ * file directly leaves no record in jobs.json, so only the log shows its user. */
 static bool grant_see(cJSON *event, void *search)
 {
 	char names[SPEC_MAX + 1], name[NAME_MAX_LEN + 1];

@@ -10,7 +10,8 @@
 
 #define LABEL "resize"
 
-/* A freeze refuses the waiters, except those that wait for its end. */
+/* Prints how to empty a lock so that it can be resized: freeze it, and wait for its holders. A freeze does not turn
+ * away waiters that use --wait, so if the lock is frozen already, they are listed too. */
 static void steps_say(const struct lock_view *lock)
 {
 	const char *lokt = advice_lokt(), *name = lock->name;
@@ -28,7 +29,8 @@ static void steps_say(const struct lock_view *lock)
 	say("then repeat this command, and run: %s unfreeze %s --label " LABEL, lokt, name);
 }
 
-/* Returns true if a declaration of `pattern` would govern a lock. A narrower declaration keeps its names. */
+/* Returns true if a declaration of `pattern` would apply to `lock`. It would not if a more specific declaration already
+ * does. */
 static bool would_govern(const char *pattern, const struct lock_view *lock)
 {
 	const char *governor = json_text(lock->declared, "name");
