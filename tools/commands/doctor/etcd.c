@@ -14,7 +14,7 @@
 #define CLOCK_OFF_MS 2000
 #define EXPIRY_SOON_MS (14LL * 24 * 3600 * 1000)
 #define QUOTA_WARN 60 /* percent */
-#define QUOTA_FAIL 75 /* from here on, writes to files fail */
+#define QUOTA_FAIL 75 /* percent; at this level, writes to files fail */
 #define MAKE_ROOM                                                                                  \
 	"run etcdctl compact, defrag and alarm disarm; then remove files or raise the quota"
 
@@ -39,7 +39,8 @@ static bool member_is_gone(const cJSON *member)
 	return !json_true(member, "reachable") && !member_refuses(member);
 }
 
-/* A member that fails or is silent gets an "error". Without one, the first call to it is still on its way. */
+/* Adds a finding that says whether an etcd member answers. The daemon sets "error" for a member that fails or times
+ * out, so an unreachable member without an error has not answered the first call yet. */
 static void answer_check(struct doctor *doctor, const cJSON *member)
 {
 	const char *address = json_text(member, "address"), *version = json_text(member, "version");
@@ -90,7 +91,8 @@ static void member_check(struct doctor *doctor, const cJSON *member)
 			"%s reports the alarm %s", address, alarm->valuestring);
 }
 
-/* etcd= need not list every member, so a leader proves the quorum, and a count does not. */
+/* Checks each etcd member, and then the quorum. The option etcd= need not list every member, so counting the reachable
+ * ones cannot prove a quorum. The test is whether etcd has a leader. */
 static void members_check(struct doctor *doctor, const cJSON *cluster)
 {
 	int count = 0, reached = 0, refusing = 0, gone = 0;
@@ -148,7 +150,8 @@ static void quota_check(struct doctor *doctor, const cJSON *cluster)
 			level == LEVEL_FAIL ? "; writes to files fail" : "");
 }
 
-/* A cluster that was made by an older loktfs keeps its log in etcd's history. */
+/* Warns if a cluster on this etcd still keeps its log in etcd's history, as one created by an older loktfs does. That
+ * history must not be compacted. */
 static void history_check(struct doctor *doctor, const cJSON *cluster)
 {
 	const char *name = json_text(cluster, "history_kept_for");
@@ -211,7 +214,8 @@ static void expiry_report(struct doctor *doctor, const char *end, bool of_ca, co
 		left <= 0 ? "expired" : "expires", end);
 }
 
-/* Checks the certificate or CA that expires first. `whose` is NULL for those of the members. */
+/* Reports on the certificate or CA that expires first. `leaf_key` and `ca_key` name the JSON members with the expiry
+ * times. `whose` names the certificate's owner in the message; if it is NULL, the etcd member's address is used. */
 static void chain_check(struct doctor *doctor, const cJSON *cluster, const char *leaf_key,
 	const char *ca_key, const char *whose)
 {
@@ -243,7 +247,8 @@ static void host_check(struct doctor *doctor, const cJSON *host)
 			clock < 0 ? "behind" : "ahead of");
 }
 
-/* Adds one warning for all silent hosts. To a host that does not serve, all seem silent. */
+/* Adds a single warning if any hosts are silent. It adds none unless this host is in the state "serving", since
+ * otherwise all hosts would seem silent to it. */
 static void silence_check(struct doctor *doctor, const cJSON *cluster)
 {
 	char text[DURATION_TEXT];
@@ -258,7 +263,8 @@ static void silence_check(struct doctor *doctor, const cJSON *cluster)
 		count > 1 ? "; lokt status --hosts lists more silent hosts" : "");
 }
 
-/* Adds one note for all hosts that are gone, and one for all that know newer rules. */
+/* Adds one note if any hosts have left the cluster, and another if any host supports a newer protocol version ("rules")
+ * than the cluster uses. */
 static void hosts_note(struct doctor *doctor, const cJSON *cluster)
 {
 	const cJSON *gone = NULL, *newer = NULL;

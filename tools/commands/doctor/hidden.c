@@ -18,15 +18,16 @@
 #include "core/base/mount_advice.h"
 #include "probe.h"
 
-/* What is looked at. */
+/* Locates the directory that the mount hides. */
 struct below {
 	const char *root;       /* the mount point */
-	char parent[PATH_MAX];  /* the directory that it is in */
-	struct statx parent_st; /* which file system that is on */
+	char parent[PATH_MAX];  /* the mount point's parent directory */
+	struct statx parent_st; /* identifies the file system of `parent` */
 };
 
-/* Whether a descriptor is of a file below the mount: it has a path in the mount, and is on the file system around it.
- * The mount itself is asked nothing. */
+/* Returns true if the descriptor `fd`, an entry of the /proc/PID/fd directory `dir`, refers to a file that the mount
+ * hides. Such a file has a path under the mount point, but is on the parent directory's file system. The check sends no
+ * request to the mount. */
 static bool descriptor_is_below(const struct below *below, int dir, const char *fd)
 {
 	const size_t len = strlen(below->root);
@@ -57,7 +58,8 @@ static bool process_is_below(const struct below *below, pid_t pid)
 	return found;
 }
 
-/* Names the processes that have files open there, as far as the caller may look into them. Returns how many. */
+/* Appends to `names` the processes that have hidden files open, and returns their number. It misses processes whose
+ * descriptors the caller may not read. */
 static int processes_find(const struct below *below, char *names, size_t room)
 {
 	char path[64], command[32];
@@ -75,8 +77,8 @@ static int processes_find(const struct below *below, char *names, size_t room)
 	return count;
 }
 
-/* Opens the directory that the mount covers. A clone of the mount around it has nothing mounted in it, see
- * open_tree(2); only root may make one. Returns -1 if that cannot be. */
+/* Opens the directory that the mount hides, and returns its descriptor or -1. It goes through a clone of the parent
+ * directory's mount, which has nothing mounted in it; see open_tree(2). Only root may make such a clone. */
 static int below_open(const struct below *below)
 {
 	int tree = (int)syscall(
@@ -91,7 +93,8 @@ static int below_open(const struct below *below)
 	return dir;
 }
 
-/* For probe_run(): returns the names of the files there, as one line. */
+/* Returns the names of the files that the mount hides, separated by commas, or NULL if they cannot be listed. It runs
+ * under probe_run(). */
 static char *files_list(const void *below)
 {
 	char names[FINDING_TEXT / 2] = "";

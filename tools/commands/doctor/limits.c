@@ -9,7 +9,8 @@
 
 #define WARN_PERCENT 80
 
-/* Reports the use of one limit. `uid` is -1 for all users together. */
+/* Adds a finding that says what percentage of a limit the user `uid` has used. If `uid` is -1, `percent` is for all
+ * users together, and is reported only from WARN_PERCENT on. */
 static void use_report(struct doctor *doctor, const char *limit, int64_t uid, int percent)
 {
 	const cJSON *settings = json_object(json_object(doctor->status, "log"), "settings");
