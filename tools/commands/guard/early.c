@@ -8,7 +8,8 @@
 
 #define RETRY_MS 250
 
-/* Returns false if a later attempt may succeed. An older daemon or cluster learns the outcome at the end of the hold. */
+/* Asks the daemon once to log the early outcome. Returns false if that failed and a retry may succeed. A daemon or
+ * cluster that is too old refuses for good, and learns the outcome when the hold ends. */
 static bool attempt(const struct early *early)
 {
 	const struct watchdog *watchdog = early->watchdog;

@@ -19,7 +19,8 @@
 #include "grace.h"
 #include "rewrite.h"
 
-/* Reads --on-lost, whose value may be NULL. --kill-after implies term, unless it can be meant for --max-time. */
+/* Sets duty::on_lost from `text`, the value of --on-lost or NULL. The default is kill, but it is term if --kill-after
+ * is given without --max-time. Returns an exit code. */
 static int on_lost_parse(const struct args *args, const char *text, struct duty *duty)
 {
 	static const char *const names[] = {"kill", "term", "warn"};
@@ -49,7 +50,8 @@ static int grace_check(const struct guard *guard, const struct args *args)
 	return CODE_OK;
 }
 
-/* With --no-fork no process stays beside the command, so nothing can renew the hold or end the job. */
+/* Refuses the flags that cannot be combined with --no-fork, and turns off the TTL. With --no-fork guard execs the
+ * command, so no process is left to renew the hold or end the job. Returns an exit code. */
 static int no_fork_check(struct guard *guard, const struct args *args, const char *on_lost)
 {
 	const struct duty *duty = &guard->duty;
@@ -79,7 +81,8 @@ static int no_fork_check(struct guard *guard, const struct args *args, const cha
 	return CODE_OK;
 }
 
-/* Under a lease the command gets no grant of its own, so it can neither begin a cooldown nor supersede a waiter. */
+/* Checks that --under-lease has an owner label, and none of --grace, --every and --latest. Under an existing lease
+ * guard takes no lock, so it can neither begin a cooldown nor replace a waiter. Returns an exit code. */
 static int under_lease_check(const struct guard *guard, const struct args *args)
 {
 	if (!*guard->label)
@@ -95,7 +98,8 @@ static int under_lease_check(const struct guard *guard, const struct args *args)
 	return CODE_OK;
 }
 
-/* A command under another's hold reports no outcome, so its watch would never see a success. */
+/* Refuses --overdue-after together with --reenter or --under-lease. A command that runs under an existing hold reports
+ * no exit code, so Lokt would never see the job succeed. Returns an exit code. */
 static int overdue_check(const struct guard *guard, const struct args *args)
 {
 	if (guard->reenter)
@@ -115,7 +119,8 @@ static bool is_duration(const char *text)
 	return duration_parse(text, strlen(text), &ms) == OK;
 }
 
-/* Finds the command: what follows `--`, or a shell for the string of -c. flock(1) chooses the same shell. */
+/* Sets duty::argv to the arguments after `--`, or to a shell that runs the string of -c. As in flock(1), that shell is
+ * $SHELL, or else /bin/sh. Returns an exit code. */
 static int command_choose(struct guard *guard, const struct args *args)
 {
 	char *const shell = getenv("SHELL");
@@ -135,7 +140,8 @@ static int command_choose(struct guard *guard, const struct args *args)
 	return CODE_OK;
 }
 
-/* What the flags and operands must be to one another. */
+/* Checks that the operands and flags fit together, and completes the lock request. Returns CODE_OK, or CODE_USAGE after
+ * a message. */
 static int guard_check(struct guard *guard, const struct args *args)
 {
 	struct request *request = &guard->request;
@@ -189,7 +195,8 @@ static bool args_read(struct guard *guard, struct args *args, int argc, char **a
 	return *code == CODE_OK;
 }
 
-/* Reads the line, or advises another. The advised line has passed the same checks, so guard does not refuse it. */
+/* Parses the arguments. If rewrite_make() can correct a mistake in them, prints the corrected command as advice and
+ * returns false. The correction is parsed and checked first, so the advice is never a command that guard would refuse. */
 static bool line_read(
 	struct guard *guard, struct args *args, int argc, char **argv, const char *why, int *code)
 {
@@ -220,7 +227,7 @@ static const char notes[] =
 	"LOKT_SLOT has the slot number, from 0; with --take, a list such as 0,1.\n"
 	"If signal n kills COMMAND, guard exits with 128+n.\n";
 
-/* Describes the flags, and reads the line with them. `why` is as for rewrite_make(). */
+/* Defines guard's flags, and parses the arguments with them. `why` is as for rewrite_make(). */
 static bool flags_read(struct guard *guard, int argc, char **argv, const char *why, int *code)
 {
 	struct request *request = &guard->request;

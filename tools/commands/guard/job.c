@@ -36,7 +36,8 @@ static struct family job_list(const struct job *job)
 	return family;
 }
 
-/* Sends a signal. A number from another pid namespace works only through the process's folder. Returns 0 or an errno. */
+/* Sends `sig` to a process whose `pid` was read from /proc. If /proc belongs to another pid namespace, that pid is
+ * wrong for kill(2), so the signal is sent through /proc/PID instead. Returns 0 or an errno. */
 static int process_signal(pid_t pid, int sig)
 {
 	char path[32];
@@ -62,7 +63,8 @@ static void survivor_add(struct survivors *survivors, pid_t pid, int err)
 	}
 }
 
-/* A stopped process needs SIGCONT even if its group has had one: it may have been stopped since. */
+/* Returns true if the process has already received `sig`, which was sent to `group` (see job_signal()). A stopped
+ * process never counts as having received SIGCONT, since it may have been stopped again. */
 static bool has_had(pid_t pid, int sig, pid_t group)
 {
 	return group != JOB_NO_GROUP && (group == JOB_ALL || getpgid(pid) == group) &&
@@ -87,7 +89,7 @@ struct survivors job_ask_to_end(const struct job *job)
 {
 	const struct family pids = job_list(job);
 	struct survivors survivors = {0}, relayed = {.asked = true};
-	struct family reached = {0}; /* these had the signal, or an ancestor of theirs had it */
+	struct family reached = {0}; /* these processes, or an ancestor, got SIGTERM */
 
 	for (size_t i = 0; i < pids.count; i++) {
 		const pid_t pid = pids.all[i];
@@ -105,7 +107,7 @@ struct survivors job_ask_to_end(const struct job *job)
 	return survivors.count || !relayed.count ? survivors : relayed;
 }
 
-/* Returns true if a link ends with this file's name. " (deleted)" may follow. */
+/* Returns true if the last component of the path `link` is `name`. The suffix " (deleted)" of /proc may follow. */
 static bool link_is(const char *link, const void *name)
 {
 	const char *last = strrchr(link, '/');
@@ -143,7 +145,8 @@ static bool family_may_have(pid_t eldest, const char *spec, const char *memfd)
 	return found;
 }
 
-/* Another program may have the same name, and must not be spared. */
+/* Returns true if `pid` is the renewer of a guard (see renewer.h). It checks the executable as well as the process
+ * name, since another program with that name must not escape being killed. */
 static bool is_renewer(pid_t pid)
 {
 	char path[32], program[PATH_MAX] = "";
@@ -153,7 +156,8 @@ static bool is_renewer(pid_t pid)
 		readlink(path, program, sizeof(program) - 1) > 0 && link_is(program, "lokt");
 }
 
-/* Continues and spares the renewers, if the job has no other process left. */
+/* If only the renewers of nested guards are left in the job, sends them SIGCONT and excludes them from the job, so that
+ * they can release their leases. */
 static void renewers_spare(struct job *job)
 {
 	const struct family roots = job_roots(job);
@@ -193,7 +197,7 @@ struct survivors job_kill(struct job *job, bool ask)
 	latecomers_adopt(job);
 	renewers_spare(job);
 	job_signal(job, SIGSTOP, JOB_NO_GROUP);
-	/* Once more, for the children that began before their parents had stopped. */
+	/* Send SIGSTOP again, to catch children that were forked before their parents had stopped. */
 	const bool immune = job_signal(job, SIGSTOP, JOB_NO_GROUP).count;
 	const struct family pids = job_list(job);
 

@@ -6,7 +6,7 @@
 #include "base/output.h"
 #include "core/base/spec.h"
 
-/* Steps over `word`, if the text at `*at` begins with it. */
+/* If the text at `*at` begins with `word`, advances `*at` past it and returns true. */
 static bool word_take(const char **at, const char *end, const char *word)
 {
 	const size_t len = strlen(word);
@@ -23,7 +23,8 @@ static bool says_state_of(const char *at, const char *end, const char *name)
 		(word_take(&at, end, " is ") || word_take(&at, end, " was "));
 }
 
-/* Returns true for a message of explain/refusal.c such as "a is held by …", or "a+b: a is held by …". */
+/* Returns true if the text is a message with which another guard was refused these locks, such as "a is held by …" or
+ * "a+b: a is held by …". See explain/refusal.c. */
 static bool is_skip(const char *at, const char *end, const char *names)
 {
 	char name[NAME_MAX_LEN + 1];
@@ -39,7 +40,8 @@ static bool is_skip(const char *at, const char *end, const char *names)
 	return false;
 }
 
-/* Returns where the job's own part of a line ends. A skipped start may have written behind a progress bar. */
+/* Returns where the job's own output ends in a line. Another guard that was refused the lock may have written its
+ * message to the same log, even in the middle of a line, such as after a progress bar. */
 static const char *own_end(const char *at, const char *end, const char *names)
 {
 	static const char mark[] = "lokt: ";
@@ -69,7 +71,8 @@ static const char *escape_end(const char *at, const char *end)
 	return at;
 }
 
-/* A carriage return starts the line anew. So do NULs, which fill the hole that a truncation leaves. */
+/* Copies one line of output to `out`, without escape sequences and trailing blanks. Text after a carriage return
+ * replaces the text before it. So does text after NUL bytes, which appear in a log that was truncated while open. */
 static void line_make(char out[SAVED_STDERR_LINE], const char *at, const char *end)
 {
 	size_t len = 0;

@@ -1,7 +1,7 @@
 /* See margin.h. */
 #include "margin.h"
 
-#define CONFIRM_MS 1500 /* for a renewal after an outage, with its retries */
+#define CONFIRM_MS 1500 /* time for a renewal after an outage, with its retries */
 
 int64_t margin_ms(int64_t ttl_ms)
 {
@@ -17,9 +17,12 @@ struct deadlines ttl_deadlines(int64_t sent_ms, int64_t ttl_ms)
 	return (struct deadlines){sent_ms + ttl_ms / 3, lost_ms, lost_ms + margin_ms(ttl_ms) / 2};
 }
 
-/* An outage may begin just before a renewal. So the time from the grace's end to the loss must cover the time between two
- * renewals, and the renewal after the outage. That makes 10 renewals per grace, or up to 32 for a grace below a minute.
- * Each costs an etcd commit and a log entry on every host, which comes to 5 MB a day for --grace 1m. */
+/* Schedules the renewals so that the lease survives an outage of the full grace time, even one that begins just before
+ * a renewal. `spare_ms`, by which the lease's deadline exceeds the grace, must cover the interval between renewals and
+ * the renewal after the outage.
+ *
+ * That makes 10 renewals per grace time, or up to 32 for a grace below a minute. Each costs an etcd commit and a log
+ * entry on every host, which comes to 5 MB a day for --grace 1m. */
 struct deadlines grace_deadlines(int64_t sent_ms, int64_t ttl_ms)
 {
 	struct deadlines deadlines = ttl_deadlines(sent_ms, ttl_ms);
@@ -30,7 +33,8 @@ struct deadlines grace_deadlines(int64_t sent_ms, int64_t ttl_ms)
 	return deadlines;
 }
 
-/* The daemon has left out the last tenth already, so the span is nine tenths of the session's TTL at most. */
+/* The daemon's `until_ms` already leaves out the last tenth of the session's TTL. So `span_ms` is at most nine tenths
+ * of that TTL, which is why it is scaled by 10/9. */
 struct deadlines session_deadlines(int64_t until_ms, int64_t span_ms, int64_t now_ms)
 {
 	return (struct deadlines){now_ms + (until_ms - now_ms) / 3, until_ms,

@@ -19,9 +19,10 @@
 #include "client/proc/process.h"
 #include "client/mount/request.h"
 
-#define LOOK_MS 100 /* between two looks at a mount in an outage */
+#define LOOK_MS 100 /* between two checks of a mount during an outage */
 
-/* What the ancestors may have of a lock, as far as /proc shows. */
+/* Whether an ancestor process seems to hold a lock, judging only by /proc: none does, one may have an ordinary hold, or
+ * one is a guard --grace. */
 enum cover { COVER_NONE, COVER_HOLD, COVER_GRACE };
 
 void marker_name(char out[MARKER_TEXT], uint64_t token)
@@ -57,8 +58,9 @@ static bool is_timed(const struct request *request)
 	return request->timeout_ms > 0 && request->timeout_ms != DURATION_NONE;
 }
 
-/* Returns 0 if there is nothing to wait for, and otherwise as mount_look(). A host that has just started may not have come to the
- * grant of a lease yet, so it has to catch up. */
+/* Checks that the mount can show whether an ancestor holds the lock `name`. Returns 0 if it can or if there is no
+ * reason to wait for it, otherwise an errno, or -1 after a message. Under a guard --grace it also syncs with etcd,
+ * since a host that has just started may not know of the lease yet. */
 static int doubt_find(struct mount *mount, const char *flag, const char *name)
 {
 	const enum cover cover = cover_find(name);
@@ -102,7 +104,7 @@ static bool is_suitable(const cJSON *holder, const struct request *request)
 		json_int(holder, "slots", 1) == (int64_t)(request->slots ? request->slots : 1);
 }
 
-/* Appends the lowest of a holder's slots at a name, as many as the request takes. */
+/* Appends to `slots` the holder's lowest slot numbers in the lock `name`, as many as the request asks for. */
 static void slots_append(char slots[SLOTS_TEXT], const cJSON *holder, const char *name,
 	const struct request *request)
 {
@@ -117,8 +119,9 @@ static void slots_append(char slots[SLOTS_TEXT], const cJSON *holder, const char
 			numbers[i]);
 }
 
-/* Returns the holder in a lock's status that an ancestor has, or with `lease` the label's lease, or NULL. All names must have
- * the same. */
+/* Returns the holder in a lock's `status` that the job can run under, or NULL. That is an ancestor's hold or, if
+ * `lease` is true, the lease with the caller's owner label. If duty::hold already has a token from an earlier lock
+ * name, the holder must have the same token. */
 static const cJSON *holder_find(
 	const struct duty *duty, const cJSON *status, const char *name, bool strict, bool lease)
 {
@@ -135,8 +138,9 @@ static const cJSON *holder_find(
 	return NULL;
 }
 
-/* Finds the hold of one name, and appends its slots to `slots`. Several holders may have started in the same clock tick,
- * so the start time alone decides last. */
+/* Finds the existing hold of the lock `name`, records it in `duty`, and appends its slots to `slots`. Returns false if
+ * there is none. The strict match of ancestor_has_hold() is tried first, since the loose one also accepts a start time,
+ * which several holders may share. */
 static bool name_find(struct duty *duty, const char *name, char slots[SLOTS_TEXT], bool lease)
 {
 	struct hold *hold = &duty->hold;
@@ -186,6 +190,8 @@ bool reenter_find(struct duty *duty, char slots[SLOTS_TEXT], bool lease)
 		if (!name_find(duty, names[i], slots, lease))
 			return false;
 	marker_name(marker, duty->hold.token);
-	memfd_create(marker, MFD_CLOEXEC); /* it stays open; without it the job is only watched */
+	/* The marker stays open, so that the outer guard keeps the lock for this job. If it cannot be created, the job
+	 * still runs, and this guard still watches the hold. */
+	memfd_create(marker, MFD_CLOEXEC);
 	return true;
 }

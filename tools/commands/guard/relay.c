@@ -14,7 +14,8 @@ void relay_start(struct relay *relay, char *const *argv)
 	relay->witness = witness > 0 ? witness : 0;
 }
 
-/* Returns true if `signal` is the second recipient's copy of an earlier one, and notes it there. */
+/* Returns true if `signal` and `earlier` are the same signal, received once by guard and once by the warden. It then
+ * adds the new recipient to `earlier`. */
 static bool is_copy(struct delivery *earlier, const struct delivery *signal)
 {
 	if ((earlier->recipients ^ signal->recipients) != (RECIPIENT_GUARD | RECIPIENT_WARDEN) ||
@@ -33,7 +34,8 @@ void relay_hear(struct relay *relay, const struct delivery *signal)
 			return;
 		waits |= relay->queue[i].receipt.sig == signal->receipt.sig;
 	}
-	/* In a flood, signals of one number merge, as they do in the kernel. */
+	/* Drop a duplicate of a signal that has left the queue. If the queue is nearly full, also drop a signal whose
+	 * number is queued already, as the kernel merges pending signals. */
 	if (is_copy(&relay->last[signal->receipt.sig], signal) ||
 		(waits && relay->count >= RELAY_QUEUE - NSIG))
 		return;

@@ -36,7 +36,8 @@ static void break_add(char out[REPORT_TEXT], const cJSON *event, const cJSON *cl
 		json_int(event, "by_pid", 0), host ? " on " : "", json_text(host, "name"));
 }
 
-/* Describes how the hold was revoked, from the log. The log has it already, because everything is logged first. */
+/* Appends the reason why the hold was revoked, as the audit log shows it. The event is in the log already, because the
+ * daemon logs each change before it announces it. */
 static void revocation_add(char out[REPORT_TEXT], const struct duty *duty, int64_t ttl_ms)
 {
 	const int64_t token = (int64_t)duty->hold.token;
@@ -86,7 +87,8 @@ static void cause_add(
 		text_append(out, REPORT_TEXT, "the daemon has revoked it");
 }
 
-/* Adds what came of a signal: `done`, or which processes it did not reach. */
+/* Appends the result of signalling the job: the text `done` if every process got the signal, and otherwise which
+ * processes did not. */
 static void outcome_add(char out[REPORT_TEXT], const struct survivors *survivors, const char *done)
 {
 	if (survivors->asked) {

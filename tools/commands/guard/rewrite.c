@@ -18,13 +18,14 @@
 
 #define PLAIN "sexnoFq" /* the letters of the flags that take no value */
 
-/* The old arguments, and what those before `at` have said. */
+/* The state of a scan of the user's arguments. `at` is the index of the current argument, and the members after it
+ * record what the scan has found so far. */
 struct reading {
 	const struct args *args;
 	char **argv;
 	int argc, at;
-	int name;    /* its index in the new arguments, or -1 */
-	int timeout; /* the same for -w */
+	int name;    /* the lock name's index in the new arguments, or -1 */
+	int timeout; /* the index of -w or --timeout in the new arguments, or -1 */
 	bool try, string, help;
 };
 
@@ -40,7 +41,8 @@ static bool is_duration(const char *text)
 	return text && duration_parse(text, strlen(text), &ms) == OK;
 }
 
-/* Returns true if `word` has this letter, after only such flags as take no value. */
+/* Returns true if the group of short flags `word`, such as -nw5, contains the flag `letter`. The search ends at the
+ * first letter that is not in PLAIN, since the rest may be that flag's value. */
 static bool has_letter(const char *word, char letter)
 {
 	const size_t len = strspn(word + 1, PLAIN);
@@ -59,7 +61,8 @@ static void change_note(struct rewrite *rewrite, const char *why)
 		rewrite->why = why;
 }
 
-/* Returns the argument after the present one, or NULL if that is no value of a flag. */
+/* Returns the argument after the current one, which may be a flag's value. Returns NULL if there is none, or if it is
+ * `--`. */
 static const char *value_peek(const struct reading *old)
 {
 	const char *next = old->at + 1 < old->argc ? old->argv[old->at + 1] : NULL;
@@ -78,7 +81,7 @@ static bool wait_has_value(const struct reading *old)
 				0);
 }
 
-/* Adds a limit of the wait. flock(1) takes .5 for 0.5. */
+/* Appends a timeout flag and its value to the new arguments. A value such as .5, which flock(1) accepts, becomes 0.5. */
 static void timeout_add(
 	struct rewrite *rewrite, struct reading *old, const char *flag, const char *value)
 {
@@ -92,7 +95,7 @@ static void timeout_add(
 	word_add(rewrite, value);
 }
 
-/* Adds the flags of a word such as -nw5 or -nw one by one. */
+/* Splits a group of short flags that has -w, such as -nw5 or -nw, and appends each flag to the new arguments. */
 static void cluster_add(struct rewrite *rewrite, struct reading *old, const char *word)
 {
 	static const char *const flags[] = {"-s", "-e", "-x", "-n", "-o", "-F", "-q"};
@@ -131,8 +134,9 @@ static void flag_read(struct rewrite *rewrite, struct reading *old)
 	}
 }
 
-/* Returns true if the present operand begins the command, which it can only if it is a path or a program. guard has other words
- * for two names, and for a string that lacks its quotes. */
+/* Returns true if the current operand, which follows the lock name, begins the command. It must be a path or a runnable
+ * program. Returns false after -c, and for `NAME NAME --`, because guard_check() has better messages for those
+ * mistakes. */
 static bool command_begins(const struct reading *old, const char *name)
 {
 	const char *word = old->argv[old->at];
@@ -142,7 +146,8 @@ static bool command_begins(const struct reading *old, const char *name)
 	return !old->string && !two_names && (strchr(word, '/') || program_is_runnable(word));
 }
 
-/* Returns true if the present argument is a `--` before flock's file. That is a path or a NAME.lock, and no program. */
+/* Returns true if the current `--` is followed by the file to lock, as in `flock -- FILE COMMAND`. A word counts as
+ * that file if it is a path or ends in .lock, and is not a runnable program. */
 static bool file_follows(const struct reading *old)
 {
 	const char *word = old->name < 0 && old->at + 2 < old->argc ? old->argv[old->at + 1] : "";
@@ -152,8 +157,8 @@ static bool file_follows(const struct reading *old)
 	return *word != '-' && (strchr(word, '/') || is(strrchr(word, '.'), ".lock"));
 }
 
-/* Returns true if the first operand is the job itself, as in `guard ./backup.sh`, and no file that flock(1) would lock. A script
- * may also lock itself, as in `flock "$0" COMMAND`, so a command after it decides against that. */
+/* Returns true if the first operand is the command, as in `guard ./backup.sh`, and not a file that flock(1) would lock.
+ * It returns false if another command follows, since a script may lock its own file, as in `flock "$0" COMMAND`. */
 static bool operand_is_job(const struct reading *old)
 {
 	const char *word = old->argv[old->at];
@@ -210,7 +215,8 @@ static void name_supply(struct rewrite *rewrite, struct reading *old)
 	old->timeout += old->timeout >= 0;
 }
 
-/* flock(1) takes a bare word for a file. Makes it a path if it is plainly one: an existing NAME.lock, or a way into run/. */
+/* Puts "./" before the lock name at index `at` if the user clearly meant a file, as flock(1) would assume. The file
+ * must exist, and either end in .lock or be in the mount's run/ or files/. */
 static void file_spell(struct rewrite *rewrite, int at)
 {
 	const char *word = rewrite->argv[at], *dot = strrchr(word, '.');
@@ -222,7 +228,8 @@ static void file_spell(struct rewrite *rewrite, int at)
 		rewrite->argv[at] = rewrite->file;
 }
 
-/* Replaces a path or another text with a name. A path in locks/ also chooses the mount. */
+/* If the argument at index `at` is a path or other text that is not a valid lock name, replaces it with a suggested
+ * name. For a path in a mount's locks/, it also adds --mount. */
 static void name_replace(struct rewrite *rewrite, int at)
 {
 	rewrite->kind = target_guess(&rewrite->target, rewrite->argv[at]);
@@ -236,7 +243,8 @@ static void name_replace(struct rewrite *rewrite, int at)
 	}
 }
 
-/* flock(1) ignores -w beside -n, and guard refuses the two. */
+/* Removes the timeout flag at index `at`, and its value. flock(1) ignores -w if -n is given, but guard refuses that
+ * combination. */
 static void timeout_drop(struct rewrite *rewrite, int at)
 {
 	rewrite->argc -= 2;
@@ -244,7 +252,8 @@ static void timeout_drop(struct rewrite *rewrite, int at)
 		rewrite->argv[i] = rewrite->argv[i + 2];
 }
 
-/* Adds `--` and the command, or a placeholder. guard has other words for a descriptor. */
+/* Appends `--` and the command, or the placeholder COMMAND if there is none. A missing command is left out after -c,
+ * and also if the lock name is a descriptor number, for which command_choose() has its own message. */
 static void command_add(struct rewrite *rewrite, const struct reading *old, bool descriptor)
 {
 	const bool dashes = old->at < old->argc && is(old->argv[old->at], "--");
@@ -309,7 +318,8 @@ bool rewrite_make(
 	return true;
 }
 
-/* Shows the line for flock(1), since only that excludes the other users of a file. */
+/* Advises the user to run flock(1) instead, and prints the equivalent command. The operand is a file, and a named lock
+ * would not keep out other programs that lock that file. */
 static void flock_say(struct rewrite *rewrite, const struct guard *guard)
 {
 	const struct request *request = &guard->request;

@@ -62,7 +62,8 @@ static bool has_pipe(const char *line)
 	return false;
 }
 
-/* For a whole line in one argument, as in `-- "make all"`. Under -c only the last command of a pipe decides the outcome. */
+/* Returns the advice for a shell command that was given as one argument, as in `-- "make all"`. For a pipeline it
+ * suggests bash -o pipefail, because under -c only the last command would decide the exit code. */
 static const char *string_advise(const char *line)
 {
 	char word[WORD_QUOTED] = "'THE WHOLE LINE'";
@@ -78,7 +79,8 @@ static const char *string_advise(const char *line)
 		word);
 }
 
-/* The user's shell has kept the rest of a line such as `cd /srv && make` for itself, so we cannot show the whole line. */
+/* Returns the advice for a command that begins with a shell builtin or an assignment. In a line such as `cd /srv &&
+ * make`, guard never sees the part from && on, so the advice has a placeholder for the line. */
 static const char *builtin_advise(void)
 {
 	return str(

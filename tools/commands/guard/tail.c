@@ -26,7 +26,7 @@
 #include "last_lines.h"
 
 #define KEEP_MS 1000
-#define WINDOW (4 << 20) /* bytes that are read, enough for a long progress bar */
+#define WINDOW (4 << 20) /* the most bytes to read; enough for a long progress bar */
 #define OWN_FILE "/proc/self/fd/2"
 #define JOURNAL "/run/systemd/journal"
 
@@ -35,7 +35,8 @@ struct failure {
 	struct tail tail;
 };
 
-/* Takes what the kernel knows, since a server of the file may hang. */
+/* Gets the type and size of standard error, and returns false if that fails. It uses the kernel's cached attributes,
+ * since the file may be on a server that hangs. */
 static bool error_stat(struct statx *st)
 {
 	return statx(STDERR_FILENO, "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC, STATX_TYPE | STATX_SIZE,
@@ -49,7 +50,8 @@ int64_t tail_size(void)
 	return error_stat(&st) && S_ISREG(st.stx_mode) ? (int64_t)st.stx_size : -1;
 }
 
-/* systemd-cat of version 252 sets no JOURNAL_STREAM. */
+/* Returns true if standard error is a socket to the systemd journal. It checks the peer's address, because systemd-cat
+ * of version 252 does not set JOURNAL_STREAM. */
 static bool is_journal(void)
 {
 	struct sockaddr_un peer = {0};
@@ -74,7 +76,8 @@ static enum sink sink_find(void)
 	return isatty(STDERR_FILENO) ? SINK_TERMINAL : SINK_UNKNOWN;
 }
 
-/* Returns a descriptor that reads standard error, or -1. Debian's cron gives a deleted file that the user cannot open. */
+/* Returns a descriptor from which standard error can be read, or -1. It uses standard error itself if that is open for
+ * reading too, because Debian's cron passes a deleted file that the user cannot open again. */
 static int error_open(void)
 {
 	if ((fcntl(STDERR_FILENO, F_GETFL) & O_ACCMODE) == O_RDWR)
@@ -141,7 +144,7 @@ static char *failure_keep(const void *data)
 	struct caller caller;
 
 	inheritance_drop(); /* a stuck child must not keep the pipes of guard's caller open */
-	caller_find(&caller, duty->mount, "-"); /* with a label it looks up no user */
+	caller_find(&caller, duty->mount, "-"); /* any label avoids a look-up of the user name */
 	for (const char *names = duty->request->names; names_next(&names, name);) {
 		if (!is_watched(duty->mount, name, caller.uid))
 			continue;

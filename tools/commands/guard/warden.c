@@ -13,7 +13,7 @@
 #define ASKED_MS 1000 /* from SIGTERM to SIGKILL, for a parent such as sudo */
 #define STOP_MS 500   /* from SIGTSTP to SIGSTOP */
 #define LEAVE_MS 250  /* how long guard waits for the rest of a job that was cut short */
-#define EARLY_MS (TIMED_CALL_MS / 2) /* how long it waits for the early outcome to be logged */
+#define EARLY_MS (TIMED_CALL_MS / 2) /* guard's wait for the early outcome to be logged */
 
 /* The warden polls for processes that still need its descriptor. The interval doubles between these two. */
 #define FIRST_INTERVAL_MS 5
@@ -28,7 +28,8 @@ static void emit(struct warden_effects *fx, const struct warden_effect *effect)
 	fx->list[fx->count++] = *effect;
 }
 
-/* Changes the phase of the command, the job, the hold, the early outcome or guard. `next` lists the phases that may follow each. */
+/* Moves one of the warden's five state machines to the state `to`, and asserts that this transition is allowed. `next`
+ * lists the states that may follow each state. */
 static void phase_set(enum phase *phase, enum phase to)
 {
 	static const unsigned next[GUARD_GONE + 1] = {
@@ -82,7 +83,9 @@ static void bystanders_spare(const struct warden *warden, struct warden_effects 
 			.nested = warden->verdict.state == STATE_HELD || warden->overtime);
 }
 
-/* Under a CPU limit a busy job starves the search for its processes. So PID 1 stops its container during the first one. */
+/* Sends SIGKILL to the job, and schedules the next round. If guard is PID 1, the first round also pauses the whole
+ * container, unless guard is about to exit. Otherwise, under a CPU limit, a busy job would starve the search for its
+ * processes. */
 static void job_finish(struct warden *warden, struct warden_effects *fx)
 {
 	EMIT(fx, DO_KILL, .ask = warden->kill_ms == NEVER,
@@ -115,7 +118,8 @@ static void job_terminate(struct warden *warden, int64_t patience_ms, struct war
 		warden->kill_ms = least(warden->kill_ms, warden->now_ms + patience_ms);
 }
 
-/* Returns when SIGKILL is due. --kill-after does not wait until another holder can get the lock. */
+/* Returns when the job's next SIGKILL is due, or NEVER. The first SIGKILL comes no later than verdict::last_ms, even if
+ * --kill-after allows more time, so that the job ends before another holder can get the lock. */
 static int64_t kill_due_ms(const struct warden *warden)
 {
 	const bool first = warden->kill_ms != NEVER && warden->job == JOB_LIVES;
@@ -123,7 +127,8 @@ static int64_t kill_due_ms(const struct warden *warden)
 	return first ? least(warden->kill_ms, warden->verdict.last_ms) : warden->kill_ms;
 }
 
-/* Returns when the job is out of time, or NEVER. */
+/* Returns when the job reaches its --max-time. Returns NEVER if it has no such limit, has reached it already, or has
+ * been killed. */
 static int64_t overtime_ms(const struct warden *warden)
 {
 	const struct duty *duty = warden->duty;
@@ -146,8 +151,9 @@ static void overtime_begin(struct warden *warden, struct warden_effects *fx)
 	EMIT(fx, DO_REVIVE); /* a stopped guard would keep the lock */
 }
 
-/* The command may have succeeded, but the job has not. If only guard's own deadline has passed, the job's end may still release
- * the hold. So the warden reports the outcome again, through the descriptor that it has kept for this. */
+/* Records the job as failed, even if its command succeeded, because the hold was lost while other processes of the job
+ * still ran. If only guard's own deadline has passed, the daemon may still have the hold, and would log the success at
+ * its release. So this clears `outcome`, and the warden sends the corrected one. */
 static void success_revoke(struct warden *warden)
 {
 	if (warden->code == CODE_OK)
@@ -184,7 +190,8 @@ static uint32_t outcome_of(const struct warden *warden)
 	return OUTCOME_EXIT + (uint32_t)exit_code(warden);
 }
 
-/* The hold of --reenter is an ancestor's, and so is its outcome. */
+/* Sends the job's outcome to the daemon, unless it was sent already. With --reenter or --under-lease it sends nothing,
+ * because the hold belongs to somebody else, and so does its outcome. */
 static void outcome_report(struct warden *warden, struct warden_effects *fx)
 {
 	assert(warden->command >= COMMAND_IN_DOUBT);
@@ -194,9 +201,10 @@ static void outcome_report(struct warden *warden, struct warden_effects *fx)
 	EMIT(fx, DO_OUTCOME, .outcome = warden->outcome);
 }
 
-/* Returns true if the warden keeps its descriptor for as long as the job has one. It needs it to report a failure that
- * --max-time or the hold's deadline may still cause. After --max-time it still needs it, for a guard --reenter that starts
- * late. Otherwise it closes the descriptor early, since keeping it delays the release until the next search. */
+/* Returns true if the warden must keep its descriptor of the hold for as long as the job has one. The warden needs it
+ * to report a failure that --max-time or the hold's deadline may still cause. After --max-time it still needs it, for a
+ * guard --reenter that starts late. In other cases it closes the descriptor early, since keeping it delays the release
+ * until the next search. */
 static bool descriptor_is_needed(const struct warden *warden)
 {
 	const struct duty *duty = warden->duty;
@@ -218,7 +226,9 @@ static bool leftovers_keep_lock(const struct warden *warden)
 		warden->now_ms >= warden->early_ms;
 }
 
-/* Sends the early outcome, and waits for it. Processes that end together with their command cost no line in the log. */
+/* Has the command's outcome logged before the release (see early.h), and tracks the wait for the daemon's answer. It
+ * sends the request only once the remaining processes are known to keep the lock, or after LEAVE_MS. So processes that
+ * end together with the command cause no extra log entry. */
 static void early_tend(struct warden *warden, bool trying, struct warden_effects *fx)
 {
 	const bool answered =
@@ -263,7 +273,8 @@ static void guard_leave(struct warden *warden, bool last, struct warden_effects 
 		descriptor_search(warden, fx);
 }
 
-/* Detaches from guard. If guard has not meant to exit, it was killed, and its job must not outlive it. */
+/* Closes the warden's connection to guard. If guard had not announced its exit, it was killed, so the job is killed
+ * too. */
 static void guard_detach(struct warden *warden, struct warden_effects *fx)
 {
 	if (warden->guard != GUARD_LEAVES)
@@ -281,13 +292,16 @@ static bool job_is_over(const struct warden *warden, const struct warden_event *
 		return event->childless || (event->releasing && event->ended);
 	if (warden->job == JOB_IMMUNE)
 		return event->running <= warden->immune;
-	/* --max-time also ends what has survived the SIGTERM of a lost hold. */
+	/* With --on-lost term, keep waiting if --max-time is still to come, since it will end the processes that
+	 * ignored SIGTERM. */
 	const bool due = warden->duty->on_lost == LOST_TERM && overtime_ms(warden) != NEVER;
 
 	return (warden->kill_ms == NEVER && !due) || event->ended;
 }
 
-/* Lets guard return, once the command has ended. A job that has to end must do so first, and has not succeeded. */
+/* After the command has ended, sends guard its exit code, and later lets guard exit. If the rest of the job is due to
+ * be killed, guard gets the code only after those processes have ended. `over` is the result of job_is_over(); if it is
+ * true, the warden exits too. */
 static void guard_dismiss(struct warden *warden, bool over, struct warden_effects *fx)
 {
 	const bool lost = warden->hold == HOLD_LOST;
@@ -334,8 +348,9 @@ bool signal_asks_to_end(int sig)
 	return sig == SIGTERM || sig == SIGINT || sig == SIGHUP || sig == SIGQUIT || sig == SIGPIPE;
 }
 
-/* Passes a signal on to those that have not had it. The whole job stops and continues; other signals are for the command.
- * After its end, a signal to the warden ends the rest, and so does one to a guard that waits for the rest. */
+/* Forwards a signal to the processes that have not received it. A signal to stop or continue goes to the whole job, and
+ * any other to the command alone. After the command has ended, a signal such as SIGTERM goes to the rest of the job.
+ * That happens only if it was sent to the warden, or to guard while a SIGKILL of the job is pending. */
 static void signal_pass(
 	struct warden *warden, const struct warden_event *event, struct warden_effects *fx)
 {
@@ -365,8 +380,9 @@ static void signal_pass(
 	}
 }
 
-/* A shell, or another guard, passes on the death of its own child as the exit code 128+n. But 141 is the usual end of a
- * pipeline under pipefail, and git exits with 129 after wrong usage. */
+/* Records that the command has stopped, continued or ended; `status` is from waitpid(2). An exit code of 128+n sets
+ * `cut_short` as signal n would, since a shell or another guard reports its child's death that way. SIGPIPE and 141 do
+ * not count, because a pipeline under pipefail often ends so. Nor does 129, which git returns for wrong usage. */
 static void command_note(struct warden *warden, int status)
 {
 	if (WIFSTOPPED(status) || WIFCONTINUED(status)) {
@@ -384,7 +400,11 @@ static void command_note(struct warden *warden, int status)
 
 /* ---- time ---- */
 
-/* Returns false if nothing else is to be done now. A warden that is far past the deadline was paused, and so was its watchdog. */
+/* Acts on the hold's state: exits after a release, applies --on-lost after a loss, and reports a failed check. Returns
+ * false if the caller must not run the timers now.
+ *
+ * If the deadline passed more than PAUSED_MS ago, the warden and its watchdog thread were probably paused. The watchdog
+ * then gets PAUSED_MS to confirm the hold before it counts as lost. */
 static bool hold_judge(struct warden *warden, struct warden_effects *fx)
 {
 	const struct verdict *verdict = &warden->verdict;
@@ -422,7 +442,8 @@ static void timers_run(struct warden *warden, struct warden_effects *fx)
 	}
 	if (now_ms >= warden->search_ms)
 		descriptor_search(warden, fx);
-	/* The container's end would kill the rest of the job, but also each renewer. */
+	/* Guard's exit is about to end the container, so kill the rest of the job now. The container's end would also
+	 * kill each renewer, before it could release its lease. */
 	if (warden->last && warden->job == JOB_LIVES && now_ms >= warden->leave_ms) {
 		outcome_report(warden, fx);
 		job_finish(warden, fx);

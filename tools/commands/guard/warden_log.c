@@ -13,7 +13,7 @@
 
 struct message {
 	pthread_t writer;
-	struct message *previous; /* or NULL; this message's writer waits for it, and frees it */
+	struct message *previous; /* or NULL; `writer` joins its thread and frees it */
 	char text[REPORT_TEXT];
 };
 

@@ -32,13 +32,13 @@ struct loop {
 	struct relay relay;
 	struct early early;
 	int channel, signals;        /* the socket to guard, or -1 once guard is gone; a signalfd */
-	pid_t groups[REACH_ALL + 1]; /* for job_signal(), by who has had a signal */
-	const char *spec;            /* how job.h knows the hold's descriptor */
+	pid_t groups[REACH_ALL + 1]; /* the `group` for job_signal(), for each enum reach */
+	const char *spec;            /* identifies the hold's descriptor, see job_has_lock() */
 	char marker[MARKER_TEXT];    /* the memfd that a nested guard --reenter has open */
 	bool childless;
 };
 
-/* Sends a report to guard. Without guard it is printed, and written to the system log. */
+/* Sends a report to guard. If guard is gone, prints the report and writes it to the system log instead. */
 static void report_send(const struct loop *loop, struct report report, struct survivors survivors)
 {
 	char text[REPORT_TEXT];
@@ -53,9 +53,9 @@ static void report_send(const struct loop *loop, struct report report, struct su
 	}
 }
 
-/* What the effects of one step have brought. */
+/* The results of carrying out the effects of one warden_step(). */
 struct results {
-	struct survivors survivors; /* of the last signal that was to end the job */
+	struct survivors survivors; /* those that the last SIGTERM or SIGKILL could not reach */
 	bool killed, searched, found;
 };
 
@@ -110,8 +110,9 @@ static void courier_start(struct loop *loop, bool delivered)
 	}
 }
 
-/* Waits until the daemon has the outcome. If the daemon hangs, the wait ends when guard exits, or after a limit if guard is
- * gone. A courier then waits for the daemon, as for one that is down. It also confirms a release that guard will not see. */
+/* Ends the warden, after waiting until the daemon has the job's outcome. If the daemon hangs, the wait ends when guard
+ * exits, or after a time limit if guard is already gone. If the outcome is still undelivered, a courier (see courier.h)
+ * is forked to keep trying. A courier is also forked to confirm a release that guard will not see. */
 static _Noreturn void loop_exit(struct loop *loop)
 {
 	const struct watchdog *watchdog = loop->watchdog;
@@ -128,12 +129,13 @@ static _Noreturn void loop_exit(struct loop *loop)
 	if (alone && loop->warden.guard == GUARD_KNOWS)
 		leaving_await(loop);
 	warden_log_flush();
-	/* The thread sets `undelivered` before it stops reporting, so that is read second. */
+	/* Read `undelivered` second, because the watchdog thread sets it before watchdog_is_reporting() turns false. */
 	const bool delivered = !watchdog_is_reporting(watchdog) && !watchdog->undelivered;
 
 	if (!delivered || alone)
 		courier_start(loop, delivered);
-	/* Guard asks the renewer as soon as the channel closes, so the pipe must close first. */
+	/* Close the renewer's pipe before the exit closes the socket to guard. Guard then calls renewer_await() at
+	 * once, and the renewer must find this end of the pipe closed. */
 	if (loop->duty->renewer.lease && !watchdog_verdict(watchdog).closed)
 		close(loop->duty->hold.fd);
 	_exit(0);
@@ -173,7 +175,8 @@ static void effect_do(
 	}
 }
 
-/* Steps the warden, carries out the effects, and then steps it with their results. */
+/* Passes an event to warden_step(), and carries out the effects that it returns. The result of a kill or a search is
+ * then passed in as a further event. */
 static void step(struct loop *loop, const struct warden_event *event)
 {
 	const struct verdict verdict = watchdog_verdict(loop->watchdog);
@@ -209,7 +212,8 @@ static void signal_hear(struct loop *loop, struct order order, enum recipient re
 	relay_hear(&loop->relay, &signal);
 }
 
-/* ECONNRESET says that guard left a report unread. Its last orders follow. */
+/* Handles all pending messages from guard, and the closing of its socket. ECONNRESET only means that guard closed the
+ * socket with a report unread, so reading continues, to get guard's last messages. */
 static void orders_read(struct loop *loop)
 {
 	struct order order;
@@ -245,7 +249,9 @@ static void children_reap(struct loop *loop)
 	loop->childless = pid < 0;
 }
 
-/* The warden's own signals are SIGPIPE and the like, after a message. The witness ends with the last other child. */
+/* Reads the warden's pending signals, reaps its children, and forwards the signals whose reach is now known (see
+ * relay.h). It ignores signals that the warden caused itself, such as SIGPIPE from writing a message. After the command
+ * has ended, it stops the witness once no other child is left. */
 static void signals_read(struct loop *loop)
 {
 	struct signalfd_siginfo info;
@@ -291,8 +297,11 @@ static void loop_turn(struct loop *loop)
 								  : 0);
 }
 
-/* Starts the witness and the command behind its gate, and leaves guard's session. SIGKILL to guard's group then misses the warden, and the
- * warden does not count as the parent that could continue a stopped group. Returns 0 or an errno. */
+/* Starts the witness, the command and the watchdog thread. The command waits until launch::gate is closed. Returns 0 or
+ * an errno.
+ *
+ * The warden also leaves guard's session. SIGKILL to guard's process group then misses the warden, and the kernel does
+ * not count the warden as a parent that could continue that group if it is stopped. */
 static int loop_begin(struct loop *loop, const struct launch *launch)
 {
 	const struct duty *duty = loop->duty;
@@ -335,7 +344,7 @@ _Noreturn void warden_run(const struct duty *duty, struct watchdog *watchdog,
 	marker_name(loop.marker, duty->hold.token);
 	if (err) {
 		say("cannot start %s: %s", duty->argv[0], strerror(err));
-		/* The warden's exit opens the gate. */
+		/* Kill the waiting command, since the warden's exit would close the gate's pipe and let it start. */
 		if (loop.job.command > 0 && kill(loop.job.command, SIGKILL) == 0)
 			waitpid(loop.job.command, NULL, 0);
 		report_send(&loop, (struct report){.kind = REPORT_ENDED, .unstarted = true},
