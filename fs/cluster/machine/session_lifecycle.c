@@ -4,7 +4,7 @@
 #include "core/rules/hosts.h"
 #include "machine.h"
 
-#define NUMBERS ((1U << 19) - 1) /* that fit into the id of a claim */
+#define NUMBERS ((1U << 19) - 1) /* the highest session number that fits into a claim's id */
 
 bool session_is_elder(const struct machine *machine, const struct session *session)
 {
@@ -31,8 +31,10 @@ bool sessions_are_elders(const struct machine *machine)
 	return true;
 }
 
-/* Returns the latest time that a session can have. An elder commits within its TTL, so its time cannot have advanced by more.
- * A session that has lived on beats is bounded by the log's time, which the elders keep moving. */
+/* Returns the highest cluster time that a batch of `session` may report, so that a wrong clock cannot advance the time
+ * far. Under version 1 of the rules every host commits within its TTL, so the limit is one TTL after the session's last
+ * batch. In later versions an idle host may send only beats. The limit is then the cluster's current time plus the TTL
+ * of this session or of the oldest one, whichever is longer. */
 static uint64_t time_most(const struct machine *machine, const struct session *session)
 {
 	const uint64_t ttl_ns = session->card.ttl_ms * MS;
@@ -43,7 +45,9 @@ static uint64_t time_most(const struct machine *machine, const struct session *s
 	return machine->now.mono_ns + (ttl_ns > eldest_ns ? ttl_ns : eldest_ns);
 }
 
-/* A host that joins does not know the time. Returns the time that the batch counts as sent at. Rule "cluster-time". */
+/* Advances the cluster's time to the moment at which `batch` was sent, and returns that moment. time_most() and
+ * machine::anchor limit the advance. A join advances nothing, because its sender does not know the cluster's time yet
+ * (rule "cluster-time" in ../README.md). */
 static uint64_t time_advance(
 	struct machine *machine, const struct session *session, const struct batch *batch)
 {
@@ -63,7 +67,7 @@ static uint64_t time_advance(
 	return time_ns;
 }
 
-/* Forgets the outcomes that the host has given. */
+/* Drops the outcomes that the session's host has reported as passed on to its processes. */
 static void outcomes_prune(struct session *session)
 {
 	struct outcomes *outcomes = &session->outcomes;
@@ -126,7 +130,7 @@ void session_hear(struct machine *machine, struct session *session, const struct
 		joins_log(machine);
 }
 
-/* Ends a session, but leaves its claims. */
+/* Marks a session as ended and logs that. The caller must still end the session's holds and waits. */
 static void session_close(struct machine *machine, struct session *session, const char *why)
 {
 	join_log(machine, session);
@@ -139,15 +143,17 @@ static void session_close(struct machine *machine, struct session *session, cons
 	delete_pending_depart(machine, session);
 }
 
-/* A batch may land long after its host has given up. So only a batch that was made after the grant confirms it. A host that does
- * not know that rule answers after any batch. Rules "confirmed-lease" and "confirmed-cooldown". */
+/* A batch may be committed long after its host has given up, so only a batch that was built after a grant confirms that
+ * grant. A host that knows only version 1 or 2 of the rules answers its process after any batch, so for that host the
+ * session's last batch counts (rules "confirmed-lease" and "confirmed-cooldown" in ../README.md). */
 uint64_t session_confirmed(const struct session *session)
 {
 	return rules_row(session->report.rules)->confirmations ? session->report.applied
 							       : session->last;
 }
 
-/* Withdraws the grants after a count. No process has such a lease, and no job has begun such a cooldown. */
+/* Withdraws the leases and cooldowns that were granted to `host` after batch number `confirmed`. The host has not
+ * answered those requests, so no process has such a lease, and no job has run under such a cooldown. */
 static void grants_withdraw(
 	struct machine *machine, uint32_t host, const struct outcomes *outcomes, uint64_t confirmed)
 {
@@ -159,7 +165,8 @@ static void grants_withdraw(
 					.reason = REASON_GONE});
 }
 
-/* The cooldown of a hold can be withdrawn only while that hold is there. The session's waits end first, so that none is granted. */
+/* From version 3 of the rules on, the session's waits end first, so that a withdrawal cannot grant a lock to one of
+ * them. Its holds end last, because a hold's cooldown can be withdrawn only while the hold exists. */
 void session_end(struct machine *machine, struct session *session, const char *why)
 {
 	struct event event = {
@@ -180,7 +187,9 @@ void session_end(struct machine *machine, struct session *session, const char *w
 	array_finish(&outcomes);
 }
 
-/* A join compares a key that is not there, so a late copy can land again once its session has ended. Rule "serial". */
+/* Returns true if a join must be ignored: its mount may already have had this session or a later one, or its sender
+ * does not know the rules in force. etcd only checks that the session's key is absent, so it can commit a delayed copy
+ * of a join after that session has ended (rule "serial" in ../README.md). */
 static bool join_is_stale(const struct machine *machine, const struct batch *batch)
 {
 	sessions_with(session, machine, BY_MOUNT, batch->sender.mount)
@@ -201,8 +210,9 @@ uint64_t longest_ttl_ns(const struct machine *machine)
 	return ttl_ms * MS;
 }
 
-/* etcd has lost batches, and with them holds that may last for another TTL. All waits end first, so that none is granted.
- * Rule "restore". */
+/* Handles the restore of etcd that `reporter` has reported: begins `epoch`, and ends all other sessions. The lost
+ * batches may have granted holds that last for another TTL, so nothing is granted for that long. All waits end before
+ * the holds, so that no waiter gets a freed lock (rule "restore" in ../README.md). */
 static void restore_apply(struct machine *machine, const struct session *reporter, uint32_t epoch)
 {
 	const uint64_t until_ns = machine->now.mono_ns + longest_ttl_ns(machine);
@@ -216,7 +226,9 @@ static void restore_apply(struct machine *machine, const struct session *reporte
 	sessions_each(session, machine)
 		if (session != reporter)
 			session_close(machine, session, "restored");
-	if (rules_of(machine)->joint_stops) /* the end of one wait could let another host's in */
+	/* End the waits of all hosts in one step. Otherwise the end of one host's wait could grant the lock to another
+	 * host's waiter. */
+	if (rules_of(machine)->joint_stops)
 		machine_step(machine, &(struct event){.kind = EVENT_STOP, .everywhere = true});
 	for (int pass = 0; pass < 2; pass++)
 		sessions_all(session, machine)
@@ -263,7 +275,9 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 	return session;
 }
 
-/* The default has a line of its own. An older host still writes the line of the rise, and knows no max_jobs. Rule "jobs". */
+/* Sets max_jobs to its default when the cluster rises to version 5 of the rules. This takes a separate audit line,
+ * because an older host, which does not know max_jobs, still writes the line for the rise and must get the same bytes
+ * (rule "jobs" in ../README.md). */
 static void max_jobs_begin(struct machine *machine)
 {
 	struct settings settings = *hosts_settings(machine->engine);
@@ -273,7 +287,8 @@ static void max_jobs_begin(struct machine *machine)
 	machine_step(machine, &(struct event){.kind = EVENT_SETTINGS, .settings = &settings});
 }
 
-/* Rule "settings". */
+/* The version is one of the engine's settings, so all hosts switch at the same batch (rule "settings"
+ * in ../README.md). */
 void rules_raise(struct machine *machine)
 {
 	struct settings settings = *hosts_settings(machine->engine);
@@ -290,7 +305,7 @@ void rules_raise(struct machine *machine)
 		return;
 	settings.rules = known;
 	machine_step(machine, &(struct event){.kind = EVENT_SETTINGS, .settings = &settings});
-	unmeasured_note(machine); /* older rules have overlooked some outages */
+	unmeasured_note(machine); /* the older rules may have missed an outage */
 	if (machine->configured && rules_of(machine)->jobs && !had_jobs)
 		max_jobs_begin(machine); /* a new cluster gets all limits from its first host */
 }

@@ -16,11 +16,14 @@
 #include "core/state/node.h"
 #include "machine.h"
 
-#define WORK_FILE 1024 /* bytes that a file counts for under version 1 of the rules */
+/* Under version 1 of the rules, each file adds this many bytes to the distance between checkpoints. */
+#define WORK_FILE 1024
 #define CHECKPOINT_NS (600000 * MS)
-#define CHECKPOINT_REVISIONS 100000 /* other users of etcd make revisions too */
+/* A checkpoint is also due after this many revisions of etcd, including those of other programs. */
+#define CHECKPOINT_REVISIONS 100000
 
-/* Under version 1 of the rules a checkpoint is due when replaying the log costs more than loading one. */
+/* Returns how many bytes of log make a checkpoint due under version 1 of the rules. The distance grows with the files,
+ * so that a checkpoint is due when replaying the log costs more than loading a checkpoint. */
 static uint64_t whole_distance(const struct machine *machine)
 {
 	const struct room files = change_room(machine->engine, 0, LIMIT_FILES);
@@ -48,7 +51,8 @@ void checkpoint_set(struct machine *machine, bool whole)
 	machine->checkpoint.work = 0;
 }
 
-/* A BATCH_STORED makes none due, since it has no sender to be the writer. */
+/* The sender of the batch that makes a checkpoint due has to store that checkpoint. A BATCH_STORED has no sender, so it
+ * never makes a checkpoint due. */
 void checkpoint_decide(struct machine *machine, const struct batch *batch)
 {
 	const bool asked = batch->kind == BATCH_ASK || batch->asks;
@@ -59,13 +63,14 @@ void checkpoint_decide(struct machine *machine, const struct batch *batch)
 		checkpoint_set(machine, asked);
 }
 
-/* Writes or reads a number of items. Each takes at least a byte. */
+/* Writes or reads a number of items. Each item takes at least a byte, so a reader rejects a number above the bytes that
+ * are left. */
 static size_t count_pack(struct pack *pack, size_t count)
 {
 	return pack_number(pack, count, (size_t)(pack->end - pack->at));
 }
 
-/* Writes or reads the length of an array. A reader gets so many items of zeros. */
+/* Writes or reads the length of an array. When reading, also allocates that many items and zeroes them. */
 #define array_pack(pack, array)                                                                    \
 	do {                                                                                       \
 		const size_t count_ = count_pack(pack, (array)->count);                            \
@@ -119,7 +124,8 @@ static void pending_break_pack(struct pack *pack, struct pending_break *pending)
 	PACK(pack, pending->pid);
 }
 
-/* A delta has its files apart. */
+/* Writes or reads the lock engine's state. If `delta` is true, leaves out the files, which a delta stores
+ * separately. */
 static void engine_pack(struct pack *pack, struct machine *machine, bool delta)
 {
 	struct text saved = {0};
@@ -183,7 +189,8 @@ static void wall_pack(struct pack *pack, struct machine *machine)
 	}
 }
 
-/* The parts of the table that version 2 of the rules added. */
+/* Writes or reads what version 2 of the rules added to the session table: each session's `ephemeral` flag, and the
+ * tombstones. */
 static void departures_pack(struct pack *pack, struct machine *machine)
 {
 	sessions_all(session, machine)
@@ -217,7 +224,8 @@ static void series_pack(struct pack *pack, struct series *series)
 	}
 }
 
-/* Returns true if the loaded files are those of the series. The engine's saved state must not bring further ones. */
+/* Returns true if each loaded file has a struct file_delta_span, which shows that it came from the deltas. A file that
+ * only the engine's saved state has brought makes the checkpoint invalid. */
 static bool files_have_spans(const struct machine *machine)
 {
 	for (const struct node *node = node_after(machine->engine, NODE_ROOTS); node;
@@ -227,7 +235,8 @@ static bool files_have_spans(const struct machine *machine)
 	return true;
 }
 
-/* The hash goes into the next line of the log as it is. */
+/* Writes or reads the number and hash of the last audit line. A reader checks the form of the hash, because the hash is
+ * copied into the next audit line without escaping. */
 static void head_pack(struct pack *pack, struct chain_head *head)
 {
 	PACK(pack, head->seq);
@@ -254,7 +263,8 @@ static void machine_pack(struct pack *pack, struct machine *machine, bool delta)
 	PACK(pack, machine->configured);
 	PACK(pack, machine->last_number);
 	PACK(pack, machine->forgotten);
-	/* With another count, a later batch would find a delta due that nothing has sealed. */
+	/* A checkpoint must name its own last batch here. With another number, a later batch could seem to make a delta
+	 * due for which series_seal() has not run. */
 	if (PACK(pack, machine->checkpoint.count) != machine->count && !pack->out)
 		pack->bad = true;
 	PACK(pack, machine->checkpoint.time_ns);

@@ -56,7 +56,8 @@ void outcome_add(struct machine *machine, uint32_t host, uint64_t ticket, struct
 		machine->listener.outcome(machine->listener.context, session, &outcome);
 }
 
-/* Logs a record. Adds the checksum of a write, and applies what has waited for the line. */
+/* Writes the audit line for one of the engine's records, with the file's checksum if the record is a write. Then lets
+ * the engine apply what takes effect only once it is logged, such as a change to a file. */
 static void record_do(struct machine *machine, struct record *record)
 {
 	if (record->kind == RECORD_WRITE) {
@@ -81,8 +82,8 @@ void anchor_set(struct machine *machine, uint32_t host)
 	machine->anchor.time_ns = machine->now.mono_ns;
 }
 
-/* Returns true if an answer begins a term that has to run from the commit: a cooldown, or the TTL of a lease that has waited.
- * Rule "from-commit". */
+/* Returns true if `answer` starts a period that must count from the commit of its grant: a cooldown, or the TTL of a
+ * lease that had to wait (rule "from-commit" in ../README.md). */
 static bool begins_at_commit(
 	const struct event *event, const struct answer *answer, const struct record *record)
 {
@@ -90,7 +91,8 @@ static bool begins_at_commit(
 		(record->every_ms || (record->hold == HOLD_LEASE && answer->id != event->id));
 }
 
-/* Steps once, and empties the effects. The answer with a request is the event's own. */
+/* Runs one step of the engine, logs its records, and delivers its answers. An answer whose `request` is set belongs to
+ * `event` itself, and is stored in `own`. The other answers are for claims, and go to outcome_add(). */
 static void step_once(struct machine *machine, const struct event *event, struct outcome *own)
 {
 	struct effects *fx = machine->fx;
@@ -117,7 +119,8 @@ static void step_once(struct machine *machine, const struct event *event, struct
 	fx->n_records = fx->n_answers = fx->n_paths = 0;
 }
 
-/* Rule "whole-step". */
+/* Ticks the engine until it has finished all that follows from `event`, so that none of this work is left when the next
+ * event comes (rule "whole-step" in ../README.md). */
 struct outcome machine_step(struct machine *machine, struct event *event)
 {
 	struct outcome own = {0};

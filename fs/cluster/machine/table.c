@@ -45,7 +45,7 @@ void table_link(struct machine *machine, struct session *session)
 		index->last_live = *(last ? &last->next_live : &index->first_live) = link;
 }
 
-/* The session keeps its own link, so that a loop may end the session that it is at. */
+/* Leaves session->next_live as it is, so that a sessions_each() loop can end its current session and continue. */
 void table_unlink(struct machine *machine, const struct session *session)
 {
 	struct table_index *index = &machine->index;
@@ -112,8 +112,8 @@ bool card_same_host(const struct host_card *a, const struct host_card *b)
 	return a->id == b->id && strcmp(a->name, b->name) == 0;
 }
 
-/* The join of a dead mount may land late. That session never has a second batch, and must not hide the live one.
- * Rule "serial". */
+/* The join of a dead mount may be committed late. The session that it begins never gets a second batch, and must not
+ * replace the host's live session (rule "serial" in ../README.md). */
 bool session_is_superseded(const struct machine *machine, const struct session *session)
 {
 	sessions_with(later, machine, BY_HOST, session->card.id) {

@@ -14,12 +14,16 @@
 #include "core/rules/cooldown.h"
 #include "machine.h"
 
-#define JITTER_MS 1000 /* the wall time does not go back by less than this */
-#define SLACK_MS 200   /* two measures of the same time may differ by this, */
-#define DRIFT 10       /* and those of two hosts also by this part of it */
-#define ALL UINT64_MAX /* see leads_shift() */
+/* A correction that would set the time of day back by this much or less is ignored. */
+#define JITTER_MS 1000
+/* Two measurements of the same period may differ by this much. */
+#define SLACK_MS 200
+/* If two hosts measure the period, they may also differ by 1 / DRIFT of its length. */
+#define DRIFT 10
+/* Tells leads_shift() to shift the leads however recently they were reported. */
+#define ALL UINT64_MAX
 #define VOTES 15
-#define VOTERS 45 /* the oldest sessions, among which the votes are sought */
+#define VOTERS 45 /* only this many of the oldest live sessions are asked for a vote */
 
 static int64_t ms_of(uint64_t ns)
 {
@@ -31,21 +35,23 @@ static int64_t bounded(int64_t value, int64_t least, int64_t most)
 	return value < least ? least : value > most ? most : value;
 }
 
-/* A join that has landed late has an old time, so a session in doubt counts from its second batch on. */
+/* Returns true if `session` is in the group that `doubted` selects: the sessions in doubt, or the trusted ones. A
+ * session in doubt is included only from its second batch on, because a delayed join has an outdated time. */
 static bool is_counted(const struct session *session, bool doubted)
 {
 	return doubted ? session->doubt_ns && session->serial > 1 : !session->doubt_ns;
 }
 
-/* The lead of a session that lives on beats may be a second off, so it has no vote. */
+/* Returns true if `session` has sent no batch for two TTLs, and so is kept alive only by beats. Its lead may be a
+ * second off, so it is left out of the median. */
 static bool is_idle(const struct machine *machine, const struct session *session)
 {
 	return machine->now.mono_ns > session->last_ns + 2 * MS * session->card.ttl_ms &&
 		rules_of(machine)->elders;
 }
 
-/* Returns the median lead of the sessions that are in doubt, or of the others. Of two in the middle it takes the earlier.
- * Rule "cluster-time". */
+/* Returns the median lead of the sessions in doubt if `doubted` is true, and otherwise of the trusted sessions. Of two
+ * middle values it takes the lower (rule "cluster-time" in ../README.md). */
 static int64_t wall_lead(const struct machine *machine, const struct session *sender, bool doubted)
 {
 	int64_t leads[VOTES] = {sender->wall_lead_ms};
@@ -78,8 +84,9 @@ static void wall_set(struct machine *machine, const struct session *sender)
 		now->wall_ms = wall_ms;
 }
 
-/* Shifts the leads that were reported before a count, also if a late batch has followed. Those of the sessions in doubt have
- * the lost time already. */
+/* Adds `ms` to the leads that were reported before batch number `before`. That includes a lead which is shifted
+ * already, even if a delayed batch of its host has come since. A positive `ms` skips the sessions in doubt, because
+ * their leads already include the lost time. */
 static void leads_shift(struct machine *machine, int64_t ms, uint64_t before)
 {
 	if (ms == 0)
@@ -94,7 +101,8 @@ static void leads_shift(struct machine *machine, int64_t ms, uint64_t before)
 	}
 }
 
-/* Returns the session with the last lead that this boot has measured, or NULL. */
+/* Returns the newest session of the joiner's boot that has a reliable lead, or NULL. Such a session is not in doubt,
+ * and has committed a batch after its join. */
 static const struct session *measured_last(
 	const struct machine *machine, const struct session *joiner)
 {
@@ -110,15 +118,16 @@ static int64_t passed_ms(const struct session *last, const struct batch *batch)
 	return ms_of(batch->report.sent_ns) - ms_of(last->report.sent_ns);
 }
 
-/* Returns true if neither of a host's clocks has jumped since its last report. */
+/* Returns true if neither of a host's clocks has jumped between the last report of its session `last` and `batch`. */
 static bool clocks_agree(const struct session *last, const struct batch *batch)
 {
 	return llabs(batch->report.wall_ms - last->report.wall_ms - passed_ms(last, batch)) <=
 		SLACK_MS;
 }
 
-/* Returns the time that the cluster has lost since that report. It is negative if the batch is old, or if the cluster has
- * made up for lost time. */
+/* Returns how many ms the cluster's time has fallen behind the sender's wall clock since the last report of the session
+ * `last`, or 0 if that is within SLACK_MS. The result is negative if `batch` was delayed, or if the cluster's time has
+ * caught up on an earlier loss. */
 static int64_t loss_of(
 	const struct machine *machine, const struct session *last, const struct batch *batch)
 {
@@ -128,8 +137,9 @@ static int64_t loss_of(
 	return llabs(lost_ms) > SLACK_MS ? lost_ms : 0;
 }
 
-/* Returns by how much a host's lead has grown since that report, whatever was shifted meanwhile. Without growth, a loss is only
- * the error of another host's shift. That host's own lead must then stay, or it would shift again, and so on for ever. */
+/* Returns how much the sender's lead has grown since the last report of the session `last`, ignoring any shifts. If it
+ * has not grown, an apparent loss is only the error in a shift that another host caused. The caller must then leave
+ * that other host's lead alone, or the hosts would keep shifting each other's leads forever. */
 static int64_t growth_of(
 	const struct machine *machine, const struct session *last, const struct batch *batch)
 {
@@ -137,7 +147,8 @@ static int64_t growth_of(
 		(ms_of(machine->now.mono_ns) - ms_of(last->last_ns));
 }
 
-/* Returns the largest loss that the drift of clocks explains. A session that lives on beats may have drifted for long. */
+/* Returns the largest loss, in ms, that clock drift since the last report of the session `last` can explain. A session
+ * that sends only beats may have drifted for a long time, so the period is capped at a TTL only for a join. */
 static int64_t drift_of(const struct session *last, const struct batch *batch)
 {
 	const int64_t most_ms = batch->kind == BATCH_JOIN ? last->card.ttl_ms : LEAD_MAX;
@@ -145,14 +156,16 @@ static int64_t drift_of(const struct session *last, const struct batch *batch)
 	return SLACK_MS + bounded(passed_ms(last, batch), 0, most_ms) / DRIFT;
 }
 
-/* Returns the token below which cooldowns are older than any time that this session may report as lost. */
+/* Returns a token that limits which cooldowns are shortened if the host of the session `last` reports an outage. The
+ * cooldowns with lower tokens began before any outage that this host can report. */
 static uint64_t dated_for(const struct machine *machine, const struct session *last)
 {
 	return last->report.applied < machine->unmeasured.count ? machine->unmeasured.dated
 								: machine->dated;
 }
 
-/* Returns true if a host's CLOCK_BOOTTIME says that time was lost since its last report. */
+/* Returns true if the sender's CLOCK_BOOTTIME has advanced further than the cluster's time since the last report of the
+ * session `last`, which suggests an outage. */
 static bool boot_clock_is_ahead(
 	const struct machine *machine, const struct session *last, const struct batch *batch)
 {
@@ -161,7 +174,8 @@ static bool boot_clock_is_ahead(
 	return passed_ms(last, batch) + batch->waited_ms - counted_ms > SLACK_MS;
 }
 
-/* Rule "credit". */
+/* Saves the lowest dated_for() of the live sessions. That limit then applies to each host whose last report is from
+ * before the current batch (rule "credit" in ../README.md). */
 void unmeasured_note(struct machine *machine)
 {
 	uint64_t dated = machine->dated;
@@ -174,11 +188,13 @@ void unmeasured_note(struct machine *machine)
 	machine->unmeasured = (struct unmeasured){machine->count, dated};
 }
 
-/* Makes up for time that a host has measured as lost, with both of its clocks. `last` has its previous report.
+/* Makes up for an outage of `lost_ms` that a host has measured with both of its clocks: shifts the leads, and shortens
+ * the cooldowns. `last` is the session with that host's previous report, and `before` is as in leads_shift().
  *
- * Cooldowns get the credit only for time that has surely passed since their grant. A session that has ended may have missed many
- * small losses before that, and a live one up to a second or a tenth of its TTL. The anchor keeps other hosts from bringing the
- * same time back. Rule "credit". */
+ * A cooldown is shortened only by time that has surely passed since its grant. A live session's measurement may include
+ * earlier small losses of up to a second or a tenth of its TTL, so that much is deducted. An ended session may have
+ * missed many such losses, so it shortens nothing. anchor_set() keeps other hosts from adding the same time again
+ * (rule "credit" in ../README.md). */
 static void loss_note(
 	struct machine *machine, const struct session *last, int64_t lost_ms, uint64_t before)
 {
@@ -191,7 +207,9 @@ static void loss_note(
 		anchor_set(machine, 0);
 }
 
-/* Rule "outage". */
+/* Measures any outage before a join, by comparing the join with an earlier session of the same boot. If there is no
+ * such session, or the host's clocks do not fit its report, the new session is put in doubt (rule "outage"
+ * in ../README.md). */
 static void join_measure(struct machine *machine, struct session *joiner, const struct batch *batch)
 {
 	const struct session *last = measured_last(machine, joiner);
@@ -207,8 +225,10 @@ static void join_measure(struct machine *machine, struct session *joiner, const 
 		unmeasured_note(machine);
 }
 
-/* A host that has kept its session may bring lost time back. That undoes a shift, and no more. Returns false if the batch
- * was made before the last shift, so that its own lead is out of date. Rule "outage". */
+/* Measures any outage before a batch that is not a join, and shifts the leads by it. `advance_ms` is how far the batch
+ * has advanced the cluster's time. If that recovers time which was counted as lost, the leads are shifted back, but by
+ * no more than the earlier shift. A result of false means that the batch was built before the last shift, so the lead
+ * that it reports is outdated (rule "outage" in ../README.md). */
 static bool batch_measure(struct machine *machine, const struct session *sender,
 	const struct batch *batch, int64_t advance_ms)
 {
@@ -227,7 +247,8 @@ static bool batch_measure(struct machine *machine, const struct session *sender,
 	else
 		leads_shift(machine, bounded(lost_ms, -bounded(advance_ms, 0, sender->shift_ms), 0),
 			ALL);
-	/* Another host may still report the time that this one takes for drift. */
+	/* Let future outages shorten the cooldowns that exist now. Do not if the sender has lost more than JITTER_MS
+	 * and that was taken for drift, because another host may still report that time as an outage. */
 	if (rules_of(machine)->credits && batch->report.applied >= machine->anchor.count &&
 		(is_loss || lost_ms <= JITTER_MS))
 		machine->dated = machine_next_token(machine);
@@ -253,7 +274,7 @@ void wall_hear(struct machine *machine, struct session *sender, const struct bat
 	sender->shift_ms = 0;
 }
 
-/* Returns true if another host has a vote, and has applied so many batches. */
+/* Returns true if a live host other than the joiner's has a trusted clock, and has applied at least `count` batches. */
 static bool has_witness(const struct machine *machine, const struct session *joiner, uint64_t count)
 {
 	sessions_each(session, machine)
@@ -264,7 +285,10 @@ static bool has_witness(const struct machine *machine, const struct session *joi
 	return false;
 }
 
-/* An outage only makes the cluster's time of day early. So a clock that is behind shifts nothing. */
+/* Trusts the clocks of the sender and of the other sessions in doubt, although no trusted host has seen their joins. If
+ * their median is ahead of the cluster's time of day, the difference counts as an outage and is added to the other
+ * leads. A median that is behind shifts nothing, because an outage can only make the cluster's time of day fall
+ * behind. */
 static void doubted_believe(struct machine *machine, struct session *sender, struct now before)
 {
 	const int64_t lead_ms = before.wall_ms - ms_of(before.mono_ns);
@@ -275,7 +299,9 @@ static void doubted_believe(struct machine *machine, struct session *sender, str
 			session->doubt_ns = 0;
 }
 
-/* The joiner took its time from the log, and the answer may have advanced that. Its lead is too large by as much. */
+/* Trusts the clock of `joiner`, and may lower its lead towards the median. The joiner took the cluster's time from the
+ * log, and another host's answer to the join may have advanced that time. The joiner's lead is then too large by that
+ * amount. */
 static void doubt_end(struct machine *machine, struct session *joiner)
 {
 	const int64_t least_ms = joiner->report.wall_ms - ms_of(machine->now.mono_ns);
@@ -286,7 +312,8 @@ static void doubt_end(struct machine *machine, struct session *joiner)
 	joiner->doubt_ns = 0;
 }
 
-/* Hundreds of joins may wait for an answer. Only those that a host with a vote has seen can have a witness. */
+/* Ends the doubt about each session whose join another trusted host has seen. Hundreds of sessions may be in doubt, so
+ * `seen`, the furthest that any trusted host has read, lets the loop skip the joins that none has seen. */
 static void doubts_end(struct machine *machine)
 {
 	uint64_t seen = 0;
