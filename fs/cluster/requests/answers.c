@@ -2,9 +2,10 @@
 #include "core/rules/hosts.h"
 #include "fs/cluster/requests/state.h"
 
-/* A break waits so long for the holder's host; the kernel blocks locks/ meanwhile. */
+/* The longest that a request to break a hold waits for the holder's host to end the hold. The kernel blocks locks/
+ * meanwhile. */
 #define BREAK_NS (1000 * MS)
-/* Between two looks at a hold whose TTL has passed while it is being renewed. */
+/* If a hold's TTL passes while a renewal is pending, the hold is checked again after this time. */
 #define RENEWAL_NS (20 * MS)
 
 static struct answer answer_of(
@@ -17,8 +18,8 @@ static struct answer answer_of(
 		.token = err == OK ? ticket->outcome.value : 0};
 }
 
-/* Returns true if the claim of a ticket may be in the log and can be taken back. A lease needs rules::withdrawals.
- * Rule "withdrawal". */
+/* Returns true if the ticket's claim may be in the log already, and can be withdrawn. A request for a lease that does
+ * not wait can be withdrawn only with rules::withdrawals (rule "withdrawal" in ../README.md). */
 static bool is_withdrawable(const struct cluster *cluster, const struct ticket *ticket)
 {
 	return ticket->state != TICKET_QUEUED && cluster->own.number &&
@@ -27,7 +28,7 @@ static bool is_withdrawable(const struct cluster *cluster, const struct ticket *
 				rules_of(cluster->machine)->withdrawals));
 }
 
-/* Returns the reason that the log gets for a request which this host fails with `err`. */
+/* Returns the reason to log when this host withdraws a request because it has failed with `err`. */
 static enum reason withdrawal_reason(enum err err)
 {
 	switch (err) {
@@ -55,7 +56,8 @@ void ticket_abort(struct cluster *cluster, struct ticket *ticket, enum err err)
 	cluster->ops.answer(cluster->ops.context, &answer);
 }
 
-/* The TTL of a hold runs from the answer, however long the commit took. */
+/* Starts the timer for a hold's TTL, if the hold has one. The TTL counts from the answer, however long the commit
+ * took. */
 static void hold_arm(struct cluster *cluster, struct ticket *ticket)
 {
 	struct record hold;
@@ -68,14 +70,16 @@ static void hold_arm(struct cluster *cluster, struct ticket *ticket)
 		deadline_after(cluster->now.boot_ns, hold.ttl_ms));
 }
 
-/* Returns true if a lease has expired or was removed before its host could answer with it. Rule "withdrawal". */
+/* Returns true if the ticket was granted a lease that has expired or was removed before this host could answer
+ * (rule "withdrawal" in ../README.md). */
 static bool has_lapsed(const struct cluster *cluster, const struct ticket *ticket)
 {
 	const struct engine *engine = cluster->machine->engine;
 	struct proposal proposal;
 	struct proposal_room room;
 
-	/* A request that has renewed a lease has no claim of its own, so the label finds it. */
+	/* Look the lease up by its owner's label, because a request that has renewed an existing lease has no claim of
+	 * its own. */
 	return ticket->kind == EVENT_LEASE_TAKE &&
 		proposal_read((struct bytes){ticket->bytes, ticket->len}, 0, ticket->rules,
 			&proposal, &room) &&
@@ -94,7 +98,7 @@ static void ticket_give(struct cluster *cluster, struct ticket *ticket)
 
 	if (answer.err == ERR_INVALID && ticket->rules > rules_version(cluster->machine))
 		answer.err = ERR_OLD_HOST;
-	/* Not ERR_LOST: after ESTALE the kernel would repeat the open as a new request. */
+	/* Fail with ERR_LOG. ERR_LOST becomes ESTALE, after which the kernel would repeat the open as a new request. */
 	if (answer.err == OK && has_lapsed(cluster, ticket))
 		answer = answer_of(cluster, ticket, ERR_LOG);
 	if (renewed && cluster_holds(cluster, renewed->claim))
@@ -112,8 +116,8 @@ static void ticket_give(struct cluster *cluster, struct ticket *ticket)
 	cluster->ops.answer(cluster->ops.context, &answer);
 }
 
-/* Returns true if the end of this host's session would take back the lease or the cooldown of a grant. This goes by the newest
- * rules that the host knows, since they may come into force before its next batch. */
+/* Returns true if the ticket's lease or cooldown is not confirmed yet, so that the end of this host's session would
+ * withdraw it. Uses the newest rules that this host knows, since they may come into force before its next batch. */
 static bool is_unconfirmed(const struct cluster *cluster, const struct ticket *ticket)
 {
 	if (ticket->kind != EVENT_LEASE_TAKE &&
@@ -131,7 +135,8 @@ static bool is_refreshed(const struct cluster *cluster, struct ticket *ticket)
 			cluster->ops.context, cluster->machine->edits, &ticket->turn);
 }
 
-/* Returns true if the outcome of a ticket may be given now. */
+/* Returns true if the ticket's request may be answered now. A failure always may. A break waits until the hold has
+ * ended. A grant waits until this host may grant, has confirmed any lease or cooldown, and has refreshed its caches. */
 static bool is_ripe(const struct cluster *cluster, struct ticket *ticket)
 {
 	if (ticket->outcome.err != OK)
@@ -180,7 +185,8 @@ void ticket_lose(struct cluster *cluster, struct ticket *ticket)
 	cluster->ops.notice(cluster->ops.context, ticket->request);
 }
 
-/* Tells the process first. Only then may the log give the lock to another. Rule "tell-first". */
+/* Tells the holding process that the hold `id` is lost, and then proposes to end the hold. In this order, no other
+ * process can get the lock before the holder is notified (rule "tell-first" in ../README.md). */
 static void hold_give_up(struct cluster *cluster, uint64_t id)
 {
 	struct ticket *ticket = ticket_of_hold(cluster, id);
@@ -265,7 +271,8 @@ void *cluster_waiter_after(const struct cluster *cluster, uint64_t *id)
 	return ticket->request;
 }
 
-/* Rule "fence". */
+/* cluster_session() reads the clock, so a hold counts as lost as soon as the session's deadline passes, even before
+ * cluster_run() notices (rule "fence" in ../README.md). */
 bool cluster_holds(const struct cluster *cluster, uint64_t id)
 {
 	const struct ticket *ticket = ticket_of_hold(cluster, id);

@@ -1,16 +1,20 @@
 /* Decides when this host sends its queued proposals as a batch. See state.h.
  *
  * A commit costs far more than one more proposal in a batch. So the host waits a moment if more proposals are likely to
- * follow. Rule "batch-delay". */
+ * follow. See rule "batch-delay" in ../README.md. */
 #include <sys/param.h>
 
 #include "core/rules/file_lock.h"
 #include "fs/cluster/requests/state.h"
 
-#define RELEASE_NS 300000  /* a release waits so long for the next request */
-#define RETURN_NS (1 * MS) /* a claim so soon after a release is taken for the same process's */
-#define EACH_NS 200000     /* the queue waits so long for each process that was just answered */
-#define MOST_NS (4 * MS)   /* but no longer than this, or than a commit takes */
+/* How long a release waits to share a batch with the next request. */
+#define RELEASE_NS 300000
+/* A claim that comes this soon after a release is assumed to be from the same process. */
+#define RETURN_NS (1 * MS)
+/* After grants, the next batch waits EACH_NS for each new holder's next request. In total it waits at most MOST_NS, and
+ * no longer than a commit takes. */
+#define EACH_NS 200000
+#define MOST_NS (4 * MS)
 
 void batch_delay_grant(struct cluster *cluster, uint64_t id)
 {
@@ -27,7 +31,8 @@ void batch_delay_grant(struct cluster *cluster, uint64_t id)
 		MIN(batch_delay->awaited * EACH_NS, MIN(cluster->pace.round_ns, MOST_NS));
 }
 
-/* Returns true for a release that may wait for the next request: nobody waits for it, or its process is likely to claim again. */
+/* Returns true if `event` is a release that may wait to share a batch with the next request. That is so if nobody waits
+ * for the lock, or if the releasing process will probably ask for a lock again at once. */
 static bool is_lazy(const struct cluster *cluster, const struct event *event)
 {
 	const struct engine *engine = cluster->machine->engine;

@@ -9,9 +9,9 @@
 struct catch_up {
 	struct list link; /* requests::catch_ups, in order of arrival */
 	void *request;
-	uint64_t after;  /* the id of the last call before it came */
-	uint64_t count;  /* of the batches that it waits for; NEVER: not known yet */
-	uint64_t due_ns; /* when it fails */
+	uint64_t after;  /* id of the last call to etcd before the request arrived */
+	uint64_t count;  /* number of batches to wait for; NEVER until a probe returns */
+	uint64_t due_ns; /* when the request fails */
 };
 
 static struct catch_up *catch_up_at(struct list *item)
@@ -45,7 +45,8 @@ bool catch_ups_need_probe(const struct cluster *cluster)
 		catch_up_at(cluster->requests->catch_ups.prev)->count == NEVER;
 }
 
-/* Rule "catch-up". */
+/* A probe counts only for the requests that arrived before it began, since an earlier probe could miss batches that the
+ * request must see (rule "catch-up" in ../README.md). */
 void catch_ups_probed(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	list_each(item, following, &cluster->requests->catch_ups) {
@@ -56,7 +57,7 @@ void catch_ups_probed(struct cluster *cluster, const struct etcd_reply *reply)
 	}
 }
 
-/* Answers the first request. */
+/* Answers the oldest waiting request with `err`, and removes it from the list. */
 static void catch_up_answer(struct cluster *cluster, enum err err)
 {
 	struct catch_up *first = catch_up_at(cluster->requests->catch_ups.next);

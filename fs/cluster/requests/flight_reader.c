@@ -1,5 +1,6 @@
-/* Delays a reader of the status until the closes that this host has sent are applied. The reader needs no commit of its own,
- * since no proposal is queued behind those closes. Rule "catch-up". See state.h. */
+/* Delays a process that reads the status until the closes that this host has sent to etcd are applied. The reader needs
+ * no commit of its own, since no proposal is queued behind those closes. See state.h, and rule "catch-up" in
+ * ../README.md. */
 #include <stdlib.h>
 
 #include "fs/cluster/requests/state.h"
@@ -7,7 +8,7 @@
 struct flight_reader {
 	struct list link; /* requests::readers, in order of arrival */
 	void *request;
-	uint64_t due_ns; /* when it is answered although the closes are not applied */
+	uint64_t due_ns; /* when to answer even if the closes are not applied yet */
 };
 
 enum err flight_reader_add(struct cluster *cluster, void *request, uint64_t patience_ms)

@@ -4,14 +4,17 @@
 #include "fs/cluster/requests/state.h"
 #include "fs/cluster/upkeep/upkeep.h"
 
-/* The log gets so long to report a timeout, and a reader to see its own changes. */
+/* How long past a claim's timeout this host waits for the log to report that timeout. Also how long an EVENT_TICK waits
+ * for this host's earlier proposals to be applied. */
 #define LATE_MS 250
-/* The same for an interrupted request that may not have to wait at all. */
+/* How long an interrupted request still waits for its outcome if it is not a waiter in the engine, since the lock may
+ * be free. */
 #define INTERRUPT_NS (50 * MS)
 
-/* Sets how long a request waits for the log, and its answer after that. The kernel blocks a folder during a change, so waits
- * in vain would add up. A renewal keeps its hold while it waits, and a request of the previous server may have an outcome.
- * Rule "stuck". */
+/* Sets how long a request waits for its outcome, and the answer that it gets after that time. During an outage most
+ * requests fail at once, because the kernel blocks a folder during a change, and so their waits would add up. Three
+ * kinds still wait: a claim with a timeout, a renewal, which keeps its hold meanwhile, and a request that was resent
+ * after a restart, which may have an outcome already (rule "stuck" in ../README.md). */
 static void patience_set(struct cluster *cluster, struct ticket *ticket, const struct event *event,
 	enum outage outage)
 {
@@ -26,7 +29,9 @@ static void patience_set(struct cluster *cluster, struct ticket *ticket, const s
 							  : event->spec->timeout_ms + LATE_MS;
 		ticket->late = ERR_TIMEOUT;
 	}
-	/* Only this host ends the hold by its TTL, and hold_reconcile() logs the renewal. Rule "load-renewal". */
+	/* While a restarted server loads the state, it answers a plain renewal with OK at once. That is safe because
+	 * only this host ends the hold when its TTL passes, and hold_reconcile() commits the renewal after the load
+	 * (rule "load-renewal" in ../README.md). */
 	if (event->kind == EVENT_RENEW && event->ttl_ms == TIME_NONE && !cluster->loaded &&
 		cluster_holds(cluster, event->id)) {
 		own_renewed(cluster, true);
@@ -37,8 +42,9 @@ static void patience_set(struct cluster *cluster, struct ticket *ticket, const s
 		deadline_after(cluster->now.boot_ns, ms));
 }
 
-/* The next cluster_run() answers a waiter. A killed process must not hang while etcd is away. Other requests
- * cannot be withdrawn, and a process would repeat them after EINTR. */
+/* Makes an interrupted request for a lock fail soon, without waiting for etcd, so that a killed process does not hang
+ * during an outage. Ignores the interrupt for other requests, because they cannot be withdrawn, and a process would
+ * repeat them after EINTR. */
 static void interrupt_note(struct cluster *cluster, const struct event *event)
 {
 	const uint64_t number = claim_number(event->id);
@@ -60,7 +66,9 @@ static bool takes_room(const struct proposal *proposal)
 	return proposal->data.len > 0 || (proposal->edit == EDIT_TRUNCATE && proposal->offset > 0);
 }
 
-/* Returns true if the previous server may have committed a request that must not happen twice. Rule "latest". */
+/* Returns true if the previous server may have committed this request already, and the request must not take effect
+ * twice. That includes a waiter with the option `latest`, which could replace a newer request (rule "latest"
+ * in ../README.md). */
 static bool is_in_doubt(const struct proposal *proposal)
 {
 	const struct event *event = &proposal->event;
@@ -82,13 +90,14 @@ static enum err proposal_check(const struct cluster *cluster, const struct propo
 		return ERR_FENCED;
 	if (cluster->leaving && (kind == EVENT_ACQUIRE || kind == EVENT_LEASE_TAKE))
 		return ERR_STOPPING;
-	/* The outcomes of a lost session are gone, and its requests must not happen twice. */
+	/* A resent request is safe only while this server resumes the old session (PHASE_FENCING). Otherwise that
+	 * session's outcomes are gone, and the request could take effect twice. */
 	if (cluster->own.phase == PHASE_ENDED ||
 		(is_in_doubt(proposal) && cluster->own.phase != PHASE_FENCING))
 		return ERR_LOG;
 	if (kind == EVENT_IMPORT && cluster->loaded &&
 		import_rules(&proposal->event) > rules_version(cluster->machine))
-		return ERR_OLD_HOST; /* rules "take" and "jobs" */
+		return ERR_OLD_HOST; /* the imported item needs a newer version of the rules */
 	return takes_room(proposal) && !proposal->resent && quota_is_tight(cluster) ? ERR_FULL : OK;
 }
 

@@ -5,10 +5,11 @@
 #include "core/rules/import.h"
 #include "fs/cluster/requests/state.h"
 
-/* A batch is capped, so that one host does not keep the others waiting. One write of 1 MiB still fits into etcd's 1.5. */
+/* These limit the size of a batch, so that one host does not keep the others waiting. A single write of 1 MiB may
+ * exceed BATCH_BYTES, and still fits into etcd's limit of 1.5 MiB. */
 #define BATCH_PROPOSALS 512
 #define BATCH_BYTES (256 << 10)
-#define LENGTH_BYTES 4 /* at most, before each proposal */
+#define LENGTH_BYTES 4 /* most bytes of the length that precedes each proposal */
 
 static int ticket_compare(const void *number, const struct tree_node *node)
 {
@@ -78,7 +79,8 @@ void ticket_set_state(struct cluster *cluster, struct ticket *ticket, enum ticke
 	ticket->state = state;
 }
 
-/* Returns the oldest version of the rules under which an event can succeed. Rules "take" and "jobs". */
+/* Returns the oldest version of the rules under which `event` can succeed. For an import, that also depends on the
+ * imported item (rules "take" and "jobs" in ../README.md). */
 static uint32_t rules_needed(const struct event *event)
 {
 	const uint32_t of_form = event_rules(event);
@@ -141,7 +143,8 @@ void ticket_destroy(struct cluster *cluster, struct ticket *ticket)
 	free(ticket);
 }
 
-/* Such a proposal ends a claim. Without memory for it the whole session has to end, or that claim would stay for ever. */
+/* If there is no memory for the ticket, tickets_run() returns false and the whole session ends. Most of these events
+ * end a claim, which would otherwise stay forever. */
 void tickets_push(struct cluster *cluster, const struct event *event)
 {
 	struct ticket *ticket = ticket_create(cluster, &(struct proposal){.event = *event});
@@ -175,7 +178,8 @@ bool tickets_are_silent(const struct cluster *cluster)
 	return cluster->requests->silent > 0;
 }
 
-/* Rule "order". */
+/* A batch takes proposals from the front of the queue until it is full. The first proposal may exceed BATCH_BYTES
+ * (rule "order" in ../README.md). */
 size_t tickets_size(const struct cluster *cluster)
 {
 	size_t size = 0, count = 0;
@@ -184,7 +188,8 @@ size_t tickets_size(const struct cluster *cluster)
 		const struct ticket *ticket = container_of(item, struct ticket, line);
 		const size_t len = LENGTH_BYTES + ticket->len;
 
-		if (ticket->race.step == RACE_HELD) /* rule "latest" */
+		/* A request with the option `latest` waits for one batch, see race_begin(). */
+		if (ticket->race.step == RACE_HELD)
 			break;
 		if (count == BATCH_PROPOSALS || (count > 0 && size + len > BATCH_BYTES))
 			break;

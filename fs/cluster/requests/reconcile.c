@@ -32,7 +32,7 @@ static void outcomes_give(struct cluster *cluster)
 		tickets_decide(cluster, outcome);
 }
 
-/* The new engine watches no hold, so all processes have to poll again. */
+/* The newly loaded engine does not know which holds are being polled, so each holder is woken to poll again. */
 void tickets_catch_up(struct cluster *cluster)
 {
 	struct ticket *ticket;
@@ -50,7 +50,9 @@ static int handle_compare(const void *a, const void *b)
 		(*(const uint64_t *)a < *(const uint64_t *)b);
 }
 
-/* Ends a claim that no process has. The previous server answered its close or its interrupt, but did not commit it. */
+/* Matches the session's claim `id` with this server's tickets after a restart. A queued request whose claim exists
+ * already is not sent again. A claim is ended if its hold is lost or no process has it, as when the previous server
+ * answered a close or an interrupt but did not commit it. */
 static void claim_reconcile(struct cluster *cluster, uint64_t id, uint64_t handle)
 {
 	const struct handles *handles = &cluster->requests->handles;
@@ -72,8 +74,8 @@ static void claim_reconcile(struct cluster *cluster, uint64_t id, uint64_t handl
 		tickets_push(cluster, &(struct event){.kind = EVENT_CLOSE, .id = id});
 }
 
-/* claim_reconcile() also ends the holds whose own close is queued already. A close with an outcome has to come first.
- * Rule "job-outcome". */
+/* Moves the closes that report a job's outcome to the front of the queue. claim_reconcile() may have queued a plain
+ * close for the same hold, and the outcome would be lost if that came first (rule "job-outcome" in ../README.md). */
 static void reports_advance(struct cluster *cluster)
 {
 	struct list *queue = &cluster->requests->queue;
@@ -88,8 +90,8 @@ static void reports_advance(struct cluster *cluster)
 	}
 }
 
-/* Withdraws the leases that the previous server has not confirmed, and whose requests have failed meanwhile.
- * Rule "withdrawal". */
+/* Withdraws the leases that the previous server has not confirmed, and whose requests have failed meanwhile
+ * (rule "withdrawal" in ../README.md). */
 static void leases_reconcile(struct cluster *cluster, uint64_t inherited)
 {
 	const struct engine *engine = cluster->machine->engine;
@@ -104,7 +106,9 @@ static void leases_reconcile(struct cluster *cluster, uint64_t inherited)
 	}
 }
 
-/* Gives an adopted hold the rest of its TTL, or all of it if a loading server may have renewed it. Rule "load-renewal". */
+/* Sets the timer of a hold from the previous server to the rest of its TTL, or marks the hold as lost if the engine
+ * lacks it. If any hold was renewed during the load, the hold gets its whole TTL, and a renewal is queued
+ * (rule "load-renewal" in ../README.md). */
 static void hold_reconcile(struct cluster *cluster, struct ticket *ticket)
 {
 	const uint64_t time_ns = cluster_time(cluster).mono_ns;
@@ -127,7 +131,8 @@ static void hold_reconcile(struct cluster *cluster, struct ticket *ticket)
 		cluster->now.boot_ns + (hold.until_ns > time_ns ? hold.until_ns - time_ns : 0));
 }
 
-/* Rule "restart". */
+/* A restarted server continues its predecessor's session, so it compares that session's claims with what the local
+ * processes still have (rule "restart" in ../README.md). */
 void tickets_reconcile(struct cluster *cluster, uint64_t inherited)
 {
 	struct handles *handles = &cluster->requests->handles;
@@ -150,8 +155,9 @@ void tickets_reconcile(struct cluster *cluster, uint64_t inherited)
 	outcomes_give(cluster);
 }
 
-/* A waiter with `latest` does not queue again, since it would replace a request that came after it.
- * Rules "fence" and "latest". */
+/* Handles one ticket when the session is lost: marks a hold as lost, and fails a request or queues it for the next
+ * session. A waiter with the option `latest` fails, since it could replace a newer request if it queued again
+ * (rules "fence" and "latest" in ../README.md). */
 static void ticket_outlive(struct cluster *cluster, struct ticket *ticket)
 {
 	if (ticket->state >= TICKET_HOLDING)
@@ -164,12 +170,14 @@ static void ticket_outlive(struct cluster *cluster, struct ticket *ticket)
 	else if (ticket->latest)
 		ticket_abort(cluster, ticket, ERR_LOG);
 	else if (ticket->queues || (ticket->state == TICKET_QUEUED && !ticket->resent))
-		ticket_set_state(cluster, ticket, TICKET_QUEUED); /* in order of arrival */
+		/* The caller visits the tickets in order of arrival, so the queue keeps that order. */
+		ticket_set_state(cluster, ticket, TICKET_QUEUED);
 	else
 		ticket_abort(cluster, ticket, ticket->late);
 }
 
-/* Queued proposals about claims are dropped: after a restore another session may get the same number. */
+/* Also drops the queued unlocks and proposals about claims that need no answer. A claim's id contains the session's
+ * number, and after a restore of etcd another session may get the same number. */
 void tickets_lose(struct cluster *cluster)
 {
 	struct ticket *ticket;

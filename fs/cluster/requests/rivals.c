@@ -1,5 +1,5 @@
-/* Keeps a delayed request with the option `latest` from replacing a newer request of another host. See state.h.
- * Rule "latest".
+/* Keeps a delayed request with the option `latest` from replacing a newer request of another host. See state.h,
+ * and rule "latest" in ../README.md.
  *
  * Such a request replaces the same user's waiter that precedes it in the cluster's log. If a host stalls, its request
  * can reach the log after a newer one, and only the stalled host can tell. So this host notes when it learns of each
@@ -19,7 +19,8 @@ static uint64_t rival_key(const struct event *event)
 	return hash_of((struct bytes){names, strlen(names)}) + event->who.uid;
 }
 
-/* Returns the row of a key. If there is none, it returns the row that was seen longest ago. */
+/* Returns the row for `key`. If there is none, returns the row that was updated longest ago, which the caller may
+ * reuse. */
 static struct rival_row *row_of(struct rivals *rivals, uint64_t key)
 {
 	struct rival_row *oldest = rivals->rows;
@@ -54,7 +55,8 @@ static void rival_add(struct cluster *cluster, uint64_t key, uint64_t seen_ns)
 	rivals->due = true;
 }
 
-/* Returns true if a request is not in the log yet, and a newer one may be. */
+/* Returns true if the ticket's request has the option `latest` and is not in the log yet, while a newer rival may
+ * be. */
 static bool is_overtaken(struct cluster *cluster, const struct ticket *ticket)
 {
 	struct rivals *rivals = &cluster->requests->rivals;
@@ -71,7 +73,7 @@ void race_begin(struct cluster *cluster, struct ticket *ticket, const struct pro
 {
 	const uint64_t now_ns = cluster->now.boot_ns;
 	const uint64_t until_ns = now_ns + CLUSTER_TIE_MS * MS - MIN(proposal->waited_ns, now_ns);
-	/* Only the previous server knew when it got the request. */
+	/* Only the previous server knew when a resent request arrived, so any rival counts as newer. */
 	const bool undated = proposal->resent && !proposal->waited_ns;
 
 	ticket->race =
@@ -89,7 +91,8 @@ void races_start(struct cluster *cluster)
 	}
 }
 
-/* This host's request enters the log. It may have a rival before it that rivals_run() has not seen yet. */
+/* Handles this host's own request `number` as it enters the log. Fails the request if a newer rival may precede it,
+ * which rivals_run() may not have checked yet. Otherwise later rivals no longer affect the request. */
 static void race_end(struct cluster *cluster, uint64_t number)
 {
 	struct ticket *ticket = ticket_find(cluster, number);
@@ -109,7 +112,8 @@ void rivals_note(struct cluster *cluster, const struct session *sender, const st
 		rival_add(cluster, rival_key(event), seen_ns);
 }
 
-/* A host that may not grant sends no request, and may not know yet which of them the log has. */
+/* The check waits until this host may grant. Until then the host sends no requests, and may not know which of its
+ * requests are in the log already. */
 void rivals_run(struct cluster *cluster)
 {
 	struct rivals *rivals = &cluster->requests->rivals;
