@@ -15,10 +15,12 @@
 
 #include "fs/cluster/session/state.h"
 
-#define GRACE 10      /* this part of the TTL, see delay_note() */
-#define STRAY_MS 1000 /* a host whose wall clock has moved by more says so in a batch */
+/* After a slow beat, delay_note() gives the elders TTL / GRACE more time. */
+#define GRACE 10
+/* A host whose wall clock has moved by more than this against the cluster's time reports it in a batch. */
+#define STRAY_MS 1000
 
-/* Returns true if the log's idea of this host's wall clock is out of date. */
+/* Returns true if this host's wall clock is more than STRAY_MS away from what the cluster assumes for it. */
 static bool clock_has_strayed(const struct cluster *cluster, const struct session *own)
 {
 	const uint64_t time_ns = own_time_ns(cluster);
@@ -26,7 +28,8 @@ static bool clock_has_strayed(const struct cluster *cluster, const struct sessio
 	return llabs(cluster->now.wall_ms - (int64_t)(time_ns / MS) - own->wall_lead_ms) > STRAY_MS;
 }
 
-/* The batches of a superseded session are needed to tell a clone from a reboot. */
+/* Returns true if this host's next keep-alive must be a batch rather than a beat. A superseded session needs batches,
+ * because the cluster uses them to tell a clone from a reboot. */
 static bool needs_batch(struct cluster *cluster, const struct session *own)
 {
 	return !cluster->committer->beat.allowed || !cluster->resumed ||
@@ -46,7 +49,8 @@ static void beat_begin(struct cluster *cluster)
 	beat->retry_call.vital = true;
 }
 
-/* Rule "beat". */
+/* Sends the beat in a transaction that checks the version of the session's key, as a batch does, and reads where the
+ * log ends (rule "beat" in ../README.md). */
 static void beat_send(struct cluster *cluster, const struct session *own)
 {
 	struct own_beat *beat = &cluster->committer->beat;
@@ -70,7 +74,8 @@ void beat_drop(struct cluster *cluster)
 	beat->retry_call.id = 0;
 }
 
-/* A beat fails if the session has ended or etcd has lost batches. The probes for a batch find out which. */
+/* A beat fails if the session has ended or etcd has lost batches. The host then sends a batch, and finds out which has
+ * happened by reading the log while it waits for that batch. */
 void beat_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	struct own_beat *beat = &cluster->committer->beat;
@@ -84,7 +89,8 @@ void beat_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	beat->end = log_end_of(reply);
 }
 
-/* If a beat was held up, the elders may be too. They get some more time, once in each silence. */
+/* If this host's beat was slow, gives the elders more time before they count as silent, since etcd may have delayed
+ * them too. They get this extra time only once in each period of silence. */
 static void delay_note(struct cluster *cluster, const struct session *own)
 {
 	struct own_beat *beat = &cluster->committer->beat;
@@ -95,7 +101,8 @@ static void delay_note(struct cluster *cluster, const struct session *own)
 		beat->wary_ns = cluster->now.boot_ns + grace_ns;
 }
 
-/* Returns false if etcd has another batch in the place of this host's last one. Rule "beat". */
+/* Extends the session by the beat that etcd has stored. Returns false instead if the beat has shown that etcd has a
+ * different batch in the place of the last one that this host applied (rule "beat" in ../README.md). */
 static bool beat_count(struct cluster *cluster, const struct session *own)
 {
 	struct own_beat *beat = &cluster->committer->beat;
@@ -117,8 +124,9 @@ uint64_t beat_counted_ns(const struct cluster *cluster)
 	return cluster->committer->beat.sure_ns;
 }
 
-/* A beat goes early if the elders seem silent, to find out whether they are. A host that begins to preside commits at once,
- * so that the younger ones do not. Rules "deadline" and "stand-in". */
+/* Returns true if this host's next keep-alive is due. A host that is not an elder sends a beat early if the elders seem
+ * silent, to find out whether they are. If it then stands in for them, it commits at once, so that younger hosts do not
+ * stand in too (rules "deadline" and "stand-in" in ../README.md). */
 static bool sign_is_due(struct cluster *cluster, const struct session *own)
 {
 	const uint64_t last_ns =

@@ -15,8 +15,8 @@
 #include "core/state/node.h"
 #include "fs/cluster/session/state.h"
 
-#define FIRST_READS 10 /* in one TTL, by the oldest host that is not silent */
-#define ID_LEN 27      /* bytes at the end of a key */
+#define FIRST_READS 10 /* scans per TTL by the oldest host that is not silent */
+#define ID_LEN 27      /* length of the session id, MOUNT.N, at the end of a beat's key */
 
 struct beat session_beat(const struct session *session)
 {
@@ -36,7 +36,9 @@ static bool is_overdue(const struct cluster *cluster, const struct session *sess
 		session->id.mount != cluster->membership->mount;
 }
 
-/* Returns true if another elder will soon count as silent, unless it has sent a beat. Rule "load-beat". */
+/* Returns true if `session` is another elder's, and the log has had no news of it for two fifths of its TTL. That elder
+ * will soon count as silent, unless it is sending beats, as it does while it loads the state (rule "load-beat"
+ * in ../README.md). */
 static bool is_late(struct cluster *cluster, const struct session *session)
 {
 	const uint64_t known_ns = MAX(session->heard_ns, session->beat_report.at_ns);
@@ -46,7 +48,8 @@ static bool is_late(struct cluster *cluster, const struct session *session)
 		session_is_elder(cluster->machine, session);
 }
 
-/* Returns the least count that the other hosts have settled, or 0 if the log knows enough of that. */
+/* Returns the batch number up to which all other hosts have answered their requests, according to their beats. Returns
+ * 0 unless a file that awaits deletion needs this number to be reported in the log. */
 static uint64_t settled_news(const struct cluster *cluster)
 {
 	const struct machine *machine = cluster->machine;
@@ -108,7 +111,8 @@ void beat_scan_note(struct cluster *cluster, const struct batch *batch)
 	}
 }
 
-/* A read that began before a session's last batch may show a beat that this batch has deleted. */
+/* Records the `beat` that the current scan has found for `session`. Ignores it if the session has committed a batch
+ * since the scan began, because that batch may have deleted the beat. */
 static void beat_note(struct cluster *cluster, struct session *session, struct beat beat)
 {
 	const struct beat_scan *beat_scan = &cluster->committer->beat_scan;
@@ -122,7 +126,9 @@ static void beat_note(struct cluster *cluster, struct session *session, struct b
 	session->beat = beat;
 }
 
-/* Returns false if the beat is left over. That needs the join of its session to be applied. */
+/* Records one beat from etcd in its session. Returns false if the beat is left over, because it has no live session. A
+ * beat that is newer than the last applied batch is not left over, since this host may not have seen its session's join
+ * yet. */
 static bool item_take(struct cluster *cluster, const struct etcd_item *item, const char *key)
 {
 	const char *id = key + item->key_len - ID_LEN;
@@ -140,7 +146,8 @@ static bool item_take(struct cluster *cluster, const struct etcd_item *item, con
 	return true;
 }
 
-/* Deletes some of the beats that are left over, as after a restore. The next read finds the others. */
+/* Records one page of beats, and deletes up to ETCD_TERMS that are left over, as after a restore of etcd. A later scan
+ * finds the rest. */
 static void page_take(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	struct etcd_call call = txn_guarded(cluster);
@@ -162,8 +169,9 @@ static void page_take(struct cluster *cluster, const struct etcd_reply *reply)
 		call_unretried(cluster, &call);
 }
 
-/* The first host that presides tells the log. The others read so that they can take over without delay, and tell only if
- * a late elder sends beats. */
+/* Completes a scan, and decides whether to report its result in a batch. Normally only the oldest host that is not
+ * silent reports. The others scan so that they can take over without delay, and report only if a late elder is sending
+ * beats. */
 static void read_finish(struct cluster *cluster, const struct session *own)
 {
 	struct beat_scan *beat_scan = &cluster->committer->beat_scan;
@@ -197,7 +205,9 @@ void beat_scan_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		read_finish(cluster, own);
 }
 
-/* Even an elder may have a beat, if it is loading or has just become an elder. Rule "beat-scan". */
+/* Returns true if the next scan is due. If all hosts are elders, a scan is needed only when one of them is late. Even
+ * an elder may have a beat, if it is loading the state or has just become an elder (rule "beat-scan"
+ * in ../README.md). */
 static bool read_is_due(struct cluster *cluster, const struct session *own)
 {
 	uint64_t ttl_ns = own->card.ttl_ms * MS, settled = cluster->machine->count;

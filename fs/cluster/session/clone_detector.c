@@ -11,7 +11,8 @@
 
 #include "fs/cluster/session/state.h"
 
-#define UNKNOWN UINT64_MAX /* the last serial number that a previous server has used */
+/* Stands for the serial number of a previous server's last batch, which this server does not know. */
+#define UNKNOWN UINT64_MAX
 
 void clone_detector_init(struct cluster *cluster)
 {
@@ -35,7 +36,8 @@ void clone_detector_sign(struct cluster *cluster, struct batch *batch, uint64_t 
 	last->built[0] = (struct signature){batch->report.sent_ns, batch->report.time_ns};
 }
 
-/* A resent batch has other bytes (see batch_stamp()), but the same report. */
+/* Returns true if `report` is from the batch with this `signature`. Compares the report's times and not the batch's
+ * bytes, because batch_stamp() changes the bytes of a resent batch. */
 static bool signature_matches(struct signature signature, const struct report *report)
 {
 	return signature.sent_ns == report->sent_ns && signature.time_ns == report->time_ns;
@@ -44,7 +46,7 @@ static bool signature_matches(struct signature signature, const struct report *r
 bool session_is_usurped(const struct cluster *cluster, const struct session *session)
 {
 	const struct clone_detector *last = &cluster->committer->clone_detector;
-	const uint64_t serial = session->serial - 1; /* of its last batch */
+	const uint64_t serial = session->serial - 1; /* serial number of its last batch */
 
 	if (session->id.ordinal != last->ordinal)
 		return session->id.ordinal > last->ordinal;
@@ -56,8 +58,8 @@ bool session_is_usurped(const struct cluster *cluster, const struct session *ses
 		!signature_matches(last->built[1], &session->report);
 }
 
-/* The ids change first. If the server crashed after own_lose() with the old mount id, the next one would join under it, and
- * so end the other copy's session. Rule "copy". */
+/* The ids must change before own_lose(). If the server crashed after own_lose() with the old mount id, the next server
+ * would join under that id, and so end the other copy's session (rule "copy" in ../README.md). */
 void clone_detector_check(struct cluster *cluster, const struct machine *machine)
 {
 	const struct session *newest =

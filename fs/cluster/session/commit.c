@@ -3,7 +3,8 @@
 #include "core/state/node.h"
 #include "fs/cluster/session/state.h"
 
-#define REPORT_NS (20 * MS) /* between two batches that only report on delete-pending files */
+/* Least time after this host's last batch before it sends one only to report on files that await deletion. */
+#define REPORT_NS (20 * MS)
 
 struct commit_progress commit_progress(const struct cluster *cluster)
 {
@@ -60,7 +61,7 @@ void commit_note(struct cluster *cluster, const struct batch *batch)
 		join_sync_answer(cluster, batch);
 }
 
-/* The reply to a batch only ends its repeats. A batch counts when it comes back on the watch. */
+/* The reply to a batch only stops its retries. The batch takes effect when the watch on the log delivers it. */
 bool commit_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	struct committer *committer = cluster->committer;
@@ -77,19 +78,21 @@ bool commit_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	return false;
 }
 
-/* Returns true if a deadline in the cluster's time has come, and no earlier host has logged it. */
+/* Returns true if this host should send a batch to advance the cluster's time to the deadline `time_ns`. The hosts take
+ * turns, oldest first, so that one batch is normally enough. */
 static bool deadline_is_due(struct cluster *cluster, const struct session *own, uint64_t time_ns)
 {
 	const int64_t local_ns = (int64_t)(time_ns - (uint64_t)cluster->membership->lead_ns);
-	/* A batch reports a slightly earlier time, which must still reach the deadline. */
+	/* A batch reports a time that is up to SIGNATURE_NS early, and that time must still reach the deadline. */
 	const uint64_t due_ns = (local_ns > 0 ? (uint64_t)local_ns : 0) + SIGNATURE_NS;
 
-	/* Most turns end before the rank is counted. */
+	/* The cheaper tests come first, because turn_ns() loops over all sessions. */
 	return time_ns != NEVER && (own_is_elder(cluster) || is_due(cluster, due_ns + RANK_NS)) &&
 		is_due(cluster, due_ns + turn_ns(cluster, own, NULL));
 }
 
-/* Returns true if a file became delete-pending after this host's last report. Where some hosts report by their beats, haste is no use. */
+/* Returns true if a file was marked for deletion after this host's last report, so that the host should soon send a
+ * batch. Returns false if some hosts report by beats, since the deletion has to wait for those beats anyway. */
 static bool owes_report(const struct machine *machine, const struct session *own)
 {
 	for (size_t i = machine->delete_pending.count; i-- > 0;)
@@ -126,7 +129,8 @@ static bool may_leave(const struct cluster *cluster, const struct session *own)
 		!upkeep_is_busy(cluster) && !migration_needs_batch(cluster, own);
 }
 
-/* Processes may still be working under their holds, so a session that has some runs out. */
+/* Leaves the cluster with a BATCH_LEAVE. If the session still has holds or waits, only stops this host and lets the
+ * session expire, because processes may still be working under their holds. */
 static void leave_run(struct cluster *cluster, const struct session *own)
 {
 	uint64_t handle;

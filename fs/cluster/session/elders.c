@@ -21,7 +21,8 @@ uint64_t elders_silent_ns(const struct cluster *cluster, const struct session *o
 	return silent_ns;
 }
 
-/* Only a later batch or beat shows that the older hosts are silent, and not etcd or the watch. */
+/* Goes by the time of this host's last committed batch or beat, and not by the clock. Only such a commit shows that the
+ * older hosts are silent, rather than etcd or this host's watch on the log. */
 bool own_presides(const struct cluster *cluster, const struct session *own)
 {
 	return session_is_elder(cluster->machine, own) ||

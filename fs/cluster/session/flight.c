@@ -5,7 +5,8 @@
  * the proposals in smaller batches. A proposal that is too large by itself fails. */
 #include "fs/cluster/session/state.h"
 
-/* Returns the bytes of the first proposals that fit into `most`. It is at least one, if there is any. */
+/* Returns the length in bytes of as many leading proposals as fit into `most` bytes. The first proposal is always
+ * included, even if it is larger. */
 static size_t proposals_fit(const struct text *proposals, size_t most)
 {
 	struct pack pack = pack_reader((struct bytes){proposals->data, proposals->len});
@@ -51,7 +52,8 @@ void flight_refuse(struct cluster *cluster)
 	commit_drop(cluster);
 }
 
-/* Fails the first proposal. One without a request ends a claim, so the session has to end in its place. */
+/* Fails the first proposal, which is too large for etcd. If it is an unlock or has no ticket, gives up the session
+ * instead, since a claim that the proposal was to end would otherwise stay forever. */
 static void proposal_fail(struct cluster *cluster)
 {
 	const struct text *proposals = &cluster->committer->flight.proposals;
@@ -68,7 +70,9 @@ static void proposal_fail(struct cluster *cluster)
 		tickets_fail(cluster, proposal.ticket, ERR_TOO_BIG);
 }
 
-/* Rule "too-large". */
+/* After a refusal, the time in the session's last report shows whether etcd has committed the large batch or the empty
+ * one. If it was the empty one, later batches get at most half as many bytes of proposals (rule "too-large"
+ * in ../README.md). */
 void flight_settle(struct cluster *cluster, const struct session *own)
 {
 	struct flight *flight = &cluster->committer->flight;

@@ -1,7 +1,8 @@
 /* Ends the sessions of silent hosts. See state.h, and the rules "deadline" and "beat-scan" in ../README.md. */
 #include "fs/cluster/session/state.h"
 
-/* The comparison fails if the silent host has committed a batch or a beat that this host has not seen yet. */
+/* Sends the batch that ends the session `silent`. The transaction fails if the silent host has committed a batch or a
+ * beat that this host has not seen yet. */
 static void gone_send(struct cluster *cluster, const struct session *silent)
 {
 	struct etcd_call call = txn_guarded(cluster);
@@ -51,7 +52,7 @@ static void silent_run(struct cluster *cluster, const struct session *own)
 	gone->retry_call.id = 0;
 }
 
-/* No session is ended during a read, which may show its beat. */
+/* No session is ended during a scan of the beats, because the scan may yet show that the session's host is alive. */
 void gone_run(struct cluster *cluster, const struct session *own)
 {
 	struct beat_scan *beat_scan = &cluster->committer->beat_scan;

@@ -23,7 +23,8 @@ static bool is_barred(struct cluster *cluster)
 	return join->barred;
 }
 
-/* A join that waits inside etcd would have an old date. Rule "outage". */
+/* The probe shows that etcd answers. A join that waited inside a stalled etcd would be committed with an outdated time
+ * (rule "outage" in ../README.md). */
 bool join_needs_probe(const struct cluster *cluster)
 {
 	return cluster->committer->join.probes;
@@ -35,16 +36,17 @@ void join_probed(struct cluster *cluster, uint64_t count)
 	cluster->committer->join.log_count = count;
 }
 
-/* A join ends all earlier sessions of its mount. The unread batches may show that a copy of this machine still runs jobs in
- * one of them. Rule "read-first". */
+/* A host must catch up before it joins, because a join ends all earlier sessions of its mount. The unread batches may
+ * show that a copy of this machine still runs jobs in one of those sessions (rule "read-first" in ../README.md). */
 bool join_is_behind(const struct cluster *cluster)
 {
 	return cluster->own.phase == PHASE_JOINING &&
 		cluster->machine->count < cluster->committer->join.log_count;
 }
 
-/* Returns true while a join would end a lost session whose holders may still be ending their jobs. The other hosts leave them
- * that time too. The join that reports a restore frees no lock. Rule "margin". */
+/* Returns true while the join must wait for the jobs of this host's lost session to end. A join frees that session's
+ * locks, so it waits a tenth of the TTL after the loss, as the other hosts do. A join that reports a restore need not
+ * wait, since nothing is granted right after it (rule "margin" in ../README.md). */
 static bool jobs_are_ending(struct cluster *cluster)
 {
 	const struct machine *machine = cluster->machine;
@@ -60,8 +62,8 @@ static bool jobs_are_ending(struct cluster *cluster)
 	return false;
 }
 
-/* A join that lands late would begin a session with little time left, so another one replaces it. That one needs a new
- * probe, because a copy of this machine may have joined meanwhile. */
+/* A join that is not committed within half a TTL is replaced by a new one, because it would begin a session with little
+ * time left. The new join needs a new probe, because a copy of this machine may have joined meanwhile. */
 void join_run(struct cluster *cluster)
 {
 	const struct flight *flight = &cluster->committer->flight;

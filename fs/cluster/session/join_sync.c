@@ -9,7 +9,9 @@
 
 #include "fs/cluster/session/state.h"
 
-#define GRACE_NS (250 * MS) /* for the last elder, which may be about to report a restore */
+/* How long to wait for a single silent elder once another host has answered. That elder may be about to report a
+ * restore. */
+#define GRACE_NS (250 * MS)
 
 void join_sync_begin(struct cluster *cluster)
 {
@@ -17,14 +19,15 @@ void join_sync_begin(struct cluster *cluster)
 	cluster->committer->join.join_sync_ns = cluster->now.boot_ns;
 }
 
-/* A twin answers its clone, so that the two are told apart. */
+/* A host with the joiner's id answers too, because its batch lets the cluster tell that the joiner is a clone, and not
+ * the same host after a reboot. */
 void join_sync_answer(struct cluster *cluster, const struct batch *join)
 {
 	if (own_is_elder(cluster) || join->card.id == cluster->config.card.id)
 		commit_urge(cluster, 0);
 }
 
-/* Returns the oldest other session that has answered, or NULL. */
+/* Returns the oldest other session whose host has answered the join of `own`, or NULL. */
 static const struct session *witness_find(const struct machine *machine, const struct session *own)
 {
 	sessions_each(session, machine)
@@ -33,8 +36,8 @@ static const struct session *witness_find(const struct machine *machine, const s
 	return NULL;
 }
 
-/* Counts the elders that have not answered, with the sessions among them that have ended without an answer. Returns the
- * last of those elders, or NULL. */
+/* Adds to `*count` the elders that have not answered the join of `own`, including those whose sessions have ended
+ * without an answer. Returns the youngest of them that is still live, or NULL. */
 static const struct session *silent_find(
 	const struct machine *machine, const struct session *own, unsigned *count)
 {
@@ -58,7 +61,8 @@ static const struct session *silent_find(
 	return silent;
 }
 
-/* Returns how long a join waits for the answers that are still missing. Rule "join-sync". */
+/* Returns how long in all this host waits for answers to its join, given which are still missing. NEVER means no limit
+ * (rule "join-sync" in ../README.md). */
 static uint64_t patience_ns(const struct cluster *cluster, const struct session *own)
 {
 	const struct machine *machine = cluster->machine;

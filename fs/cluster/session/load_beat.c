@@ -5,8 +5,10 @@
  * therefore checks that the session has not ended in any way. The beat's value is empty, and reports no progress. */
 #include "fs/cluster/session/state.h"
 
-#define LOAD_BEATS 10              /* in one TTL */
-#define LOAD_MOST_NS (300000 * MS) /* for which they keep a session, over all restarts */
+/* Number of beats per TTL. */
+#define LOAD_BEATS 10
+/* The most by which these beats extend a session after its last batch, however often the server restarts. */
+#define LOAD_MOST_NS (300000 * MS)
 
 static void load_beat_send(struct cluster *cluster)
 {
@@ -21,7 +23,8 @@ static void load_beat_send(struct cluster *cluster)
 	epoch_key(cluster, UINT32_MAX, to);
 	call.compares[1].version = (int64_t)membership->count - 1;
 	call.compares[2] = (struct etcd_compare){.key = session, .test = ETCD_VERSION_ABOVE};
-	/* No key is older than revision 1, so the range must be empty. */
+	/* Require that no later epoch has a key, since such a key reports a restore. No key is older than revision 1,
+	 * so this comparison succeeds only if the range is empty. */
 	call.compares[3] = (struct etcd_compare){from, ETCD_PUT_BEFORE, .version = 1, .end = to};
 	call.changes[0] = (struct etcd_change){.key = key, .value = ""};
 	retry_call_send(cluster, &cluster->committer->load_beat.retry_call, &call, 0);

@@ -9,10 +9,11 @@
 
 #define VALUE_ROOM 32
 
-/* The settings are the limits, and then these. */
+/* Numbers the settings for setting_spell(). The limits (enum limit) come first, and these follow. */
 enum { SETTING_FILE_SIZE = LIMITS, SETTING_DEADLOCK, SETTINGS };
 
-/* Writes a setting as the value of its mount option. Returns the name of that option. */
+/* Formats the setting number `which` into `value`, as its mount option would spell it. Returns the name of that
+ * option. */
 static const char *setting_spell(const struct settings *settings, int which, char value[VALUE_ROOM])
 {
 	const char *unit = which == LIMIT_SPACE ? "K" : "";

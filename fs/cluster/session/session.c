@@ -22,7 +22,8 @@ void committer_finish(struct cluster *cluster)
 	text_finish(&flight->proposals);
 }
 
-/* Rule "fence". */
+/* Once the session is given up, this host's holds are lost, and its waiters fail or queue again for the next session
+ * (rule "fence" in ../README.md). */
 void own_lose(struct cluster *cluster, const char *why)
 {
 	struct join *join = &cluster->committer->join;
@@ -82,7 +83,8 @@ void own_update(struct cluster *cluster)
 			cluster->leaving
 				? NULL
 				: "another host has ended its session; the audit log says why");
-	if (!session || (joining && !flight->bytes.len)) /* a lost session never comes back */
+	/* Without a join in flight, a joining host has given up `session`, and must not resume it. */
+	if (!session || (joining && !flight->bytes.len))
 		return;
 	if (joining) {
 		join_sync_begin(cluster);
@@ -90,7 +92,7 @@ void own_update(struct cluster *cluster)
 	}
 	if (flight->bytes.len && session->serial > flight->serial) {
 		commit_drop(cluster);
-		/* The batch in the log may be the previous server's. */
+		/* The committed batch may be the previous server's, with the same serial number. */
 		if (session->report.sent_ns == flight->sent_ns) {
 			own_allow_beats(cluster, cluster->committer->beat.allowed);
 			join->etcd_id_stored = flight->kind == BATCH_EVENTS;
@@ -104,7 +106,8 @@ void own_update(struct cluster *cluster)
 	own_confirm(cluster, session);
 }
 
-/* Rule "settings". */
+/* Makes this host serve. First proposes its settings if the cluster has none yet, or if this mount imposes its own and
+ * has not served before. They take effect through the log, on all hosts alike (rule "settings" in ../README.md). */
 static void serving_begin(struct cluster *cluster)
 {
 	const struct event settings = {
@@ -118,7 +121,9 @@ static void serving_begin(struct cluster *cluster)
 	cluster->committer->join.newcomer = false;
 }
 
-/* Rule "restart". */
+/* A restarted server stays in PHASE_FENCING until the session has one more batch, so that no pending batch of the
+ * previous server can be committed later. Only then does it compare the session's claims with what processes have
+ * (rule "restart" in ../README.md). */
 void own_run(struct cluster *cluster)
 {
 	const struct join *join = &cluster->committer->join;
@@ -139,8 +144,9 @@ void own_run(struct cluster *cluster)
 	}
 	if (cluster->own.phase != PHASE_JOIN_SYNC || !join_sync_is_over(cluster, session))
 		return;
-	if (session->doubt_ns &&
-		!cluster->committer->flight.bytes.len) /* its next batch ends the doubt */
+	/* The cluster does not trust this host's wall clock yet, and needs another batch from it to do so. See
+	 * ../machine/wall.c. */
+	if (session->doubt_ns && !cluster->committer->flight.bytes.len)
 		commit_urge(cluster, 0);
 	if (!session->doubt_ns && cluster->machine->now.mono_ns >= cluster->machine->quiet_ns)
 		serving_begin(cluster);
