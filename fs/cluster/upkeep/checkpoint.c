@@ -9,12 +9,13 @@
 
 #include "fs/cluster/upkeep/state.h"
 
-/* Until a host reports its hash, unless it has a batch to send before. */
+/* An elder reports the hash of a new checkpoint within this time, in an empty batch if it has no other to send. */
 #define CONFIRM_NS (50 * MS)
-#define LEAST_PART 256 /* bytes */
-/* A delta has parts of down to this fraction of the size, since commits queue behind them. */
+#define LEAST_PART 256 /* smallest part size, in bytes */
+/* The parts of a delta are up to this many times smaller than writer::part_size, since commits queue behind each
+ * part. */
 #define SMALL_PARTS 16
-#define FEW_PARTS 256 /* only a delta with more has larger ones */
+#define FEW_PARTS 256 /* the parts grow if a delta would otherwise have more than this many */
 
 bool checkpoint_is_busy(const struct cluster *cluster)
 {
@@ -43,7 +44,8 @@ void checkpoint_damaged(struct cluster *cluster)
 	cluster->upkeep->writer.damaged = true;
 }
 
-/* Later deltas would build on a damaged one, so it takes a whole checkpoint. Rule "parts". */
+/* If the newest checkpoint is damaged, this host asks for a whole one, because later deltas would build on the damaged
+ * one (rule "parts" in ../README.md). */
 bool checkpoint_is_wanted(const struct cluster *cluster)
 {
 	return migration_asks(cluster) ||
@@ -73,7 +75,9 @@ static size_t part_size_of(const struct cluster *cluster, size_t size)
 	return size / FEW_PARTS > least ? size / FEW_PARTS : least;
 }
 
-/* The sender of the batch is the writer, since it was alive a moment ago. Without one, every elder writes the same parts. */
+/* Computes the checkpoint that is due, if this host is its writer or an elder. The writer also prepares to store it.
+ * The writer is the batch's `sender`, since that host was alive a moment ago. If there is no live sender, every elder
+ * writes the same parts. */
 static void checkpoint_compute(struct cluster *cluster, const struct session *sender)
 {
 	struct writer *writer = &cluster->upkeep->writer;
@@ -116,7 +120,8 @@ static void switch_end(struct cluster *cluster)
 	log_trim_begin(cluster);
 }
 
-/* The watch may be faster than the reply to the switch. */
+/* Handles the BATCH_STORED for the checkpoint `mark`. If this host is storing that checkpoint, the pointer is switched
+ * already, although etcd's reply to the switch has not arrived. */
 static void stored_note(struct cluster *cluster, const struct checkpoint_ref *mark)
 {
 	const struct writer *writer = &cluster->upkeep->writer;
@@ -125,7 +130,8 @@ static void stored_note(struct cluster *cluster, const struct checkpoint_ref *ma
 		switch_end(cluster);
 }
 
-/* Rules "confirmed-checkpoint" and "quiet". */
+/* A checkpoint may be stored once another host has reported the same hash, or at once if only one session is live
+ * (rule "confirmed-checkpoint" in ../README.md). */
 void checkpoint_note(struct cluster *cluster, const struct session *sender,
 	const struct batch *batch, bool differs)
 {
@@ -147,7 +153,7 @@ void checkpoint_note(struct cluster *cluster, const struct session *sender,
 		writer->confirmed = true;
 }
 
-/* Rule "too-large". */
+/* Later checkpoints keep the smaller part size (rule "too-large" in ../README.md). */
 void checkpoint_shrink(struct cluster *cluster)
 {
 	struct writer *writer = &cluster->upkeep->writer;
@@ -169,8 +175,8 @@ static size_t part_len(const struct cluster *cluster)
 	return left < most ? left : most;
 }
 
-/* A part needs the one before it, and the pointer needs the last one. So a restore of etcd cannot leave a hole.
- * Rule "parts". */
+/* Sends the checkpoint's next part. etcd stores a part only if it has the previous one, and the pointer only if it has
+ * the last part. So a restore of etcd cannot leave a checkpoint with a missing part (rule "parts" in ../README.md). */
 static void part_send(struct cluster *cluster)
 {
 	struct writer *writer = &cluster->upkeep->writer;
@@ -180,8 +186,8 @@ static void part_send(struct cluster *cluster)
 	char key[KEY_ROOM], before[KEY_ROOM];
 
 	part_key(cluster, mark, done, key);
-	call.compares[2] = (struct etcd_compare){
-		.key = key, .test = ETCD_VERSION_IS, .version = 0}; /* a repeat takes no room */
+	/* Store the part only if it is absent, so that a retry takes no more space in etcd. */
+	call.compares[2] = (struct etcd_compare){.key = key, .test = ETCD_VERSION_IS, .version = 0};
 	if (done) {
 		part_key(cluster, mark, done - mark->part_size, before);
 		call.compares[3] = (struct etcd_compare){
@@ -192,7 +198,8 @@ static void part_send(struct cluster *cluster)
 	retry_call_send(cluster, &writer->retry_call, &call, part_len(cluster));
 }
 
-/* Switches the pointer, and deletes the parts of the checkpoints that are not needed any more. */
+/* Sends the transaction that makes the checkpoint pointer name the new checkpoint, and deletes the parts of the
+ * checkpoints that are no longer needed. */
 static void switch_send(struct cluster *cluster)
 {
 	struct writer *writer = &cluster->upkeep->writer;
@@ -242,8 +249,9 @@ void checkpoint_run(struct cluster *cluster)
 		switch_send(cluster);
 }
 
-/* Returns the revision of an earlier checkpoint. It may have been counted by a member with higher revisions, but each batch since
- * has taken one. Rule "search". */
+/* Returns the etcd revision of an earlier checkpoint. The stored value may be too high, if it came from an etcd server
+ * whose revisions were higher. Each later batch used at least one revision, so the result is capped at the newest
+ * checkpoint's revision minus the number of those batches (rule "search" in ../README.md). */
 static uint64_t revision_of(
 	const struct checkpoint_ref *earlier, const struct checkpoint_ref *newest)
 {
@@ -252,7 +260,8 @@ static uint64_t revision_of(
 	return MIN(earlier->revision, newest->revision - batches);
 }
 
-/* Chooses the pointer's older checkpoint, and what stays in etcd. `found` is the pointer so far. */
+/* Chooses the older checkpoint for the new pointer, and the oldest checkpoint and batch that etcd must keep. `found` is
+ * the pointer that etcd has now. */
 static void older_choose(struct cluster *cluster, const struct checkpoint_pointer *found)
 {
 	struct writer *writer = &cluster->upkeep->writer;
@@ -276,7 +285,8 @@ static void older_choose(struct cluster *cluster, const struct checkpoint_pointe
 	writer->kept = kept ? revision_of(&kept->mark, &own->newer) : 0;
 }
 
-/* A small delta lets commits pass between its parts, as long as it keeps up with them. */
+/* Returns true if the writer can pause before its next call, to let commits through. It pauses only for a delta with
+ * small parts, and only while it stores that delta faster than the log grows. */
 static bool has_time(const struct cluster *cluster)
 {
 	const struct writer *writer = &cluster->upkeep->writer;

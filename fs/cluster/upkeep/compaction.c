@@ -9,15 +9,18 @@
 
 #include "fs/cluster/upkeep/state.h"
 
+/* A host reads the checkpoint pointers every LOOK_NS. It waits GLANCE_NS instead if it is not an elder, no cluster
+ * needs the history, and no compaction is planned. */
 #define LOOK_NS (5000 * MS)
-#define GLANCE_NS (60000 * MS) /* for a host that is no elder, while no cluster needs the history */
+#define GLANCE_NS (60000 * MS)
 
 void compaction_ask(struct cluster *cluster)
 {
 	struct compaction *compaction = &cluster->upkeep->compaction;
 
 	compaction->wanted = !cluster->config.keeps_history;
-	if (compaction->noted && quota_is_ample(cluster)) /* the next look is planned */
+	/* The next read of the pointers is scheduled already, and soon enough. */
+	if (compaction->noted && quota_is_ample(cluster))
 		return;
 	compaction->floor = 0;
 	retry_call_begin(cluster, &compaction->retry_call, 0);
@@ -33,7 +36,9 @@ static void look_later(struct cluster *cluster)
 	retry_call_begin(cluster, &compaction->retry_call, glances ? GLANCE_NS : LOOK_NS);
 }
 
-/* Rules "migration" and "spare". */
+/* Handles the reply to a compaction, or to the read of the checkpoint pointer that needs the oldest history. After that
+ * read, chooses how far to compact: not past that history, and not past the revision noted at the previous read unless
+ * space is short (rules "migration" and "spare" in ../README.md). */
 void compaction_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	struct compaction *compaction = &cluster->upkeep->compaction;
@@ -49,7 +54,8 @@ void compaction_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		reply->key + strlen(POINTERS));
 	const bool own = strcmp(compaction->keeper, cluster->config.name) == 0;
 
-	/* The late join of an old host has no entry, and may have come after the checkpoint. */
+	/* Do not compact if a batch after the checkpoint exists only in the history. That can be the delayed join of a
+	 * host that knows only version 1. */
 	if (own && !migration_compare(cluster, &least)) {
 		look_later(cluster);
 		return;
@@ -82,7 +88,8 @@ void compaction_run(struct cluster *cluster)
 				.kind = ETCD_LEAST, .key = POINTERS, .end = POINTERS_END},
 			0);
 	} else if (retry_call->tries) {
-		/* A retry could reach an etcd that was restored meanwhile. */
+		/* Do not retry a compaction, because the retry could reach an etcd that was restored from a backup
+		 * meanwhile. */
 		look_later(cluster);
 	} else {
 		retry_call_send(cluster, retry_call,

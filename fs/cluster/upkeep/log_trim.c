@@ -8,10 +8,13 @@
 
 #include "fs/cluster/upkeep/state.h"
 
-#define FIRST_MARGIN 8 /* revisions */
-#define SLICE 64       /* revisions; etcd does nothing else while it deletes their entries */
+/* The first value of log_trim::margin, in revisions. */
+#define FIRST_MARGIN 8
+/* Each small deletion covers this many revisions, since etcd does nothing else while it deletes. */
+#define SLICE 64
 #define SLICES_MAX 32
-#define LOG_TRIM_BYTES (1 << 20) /* deleting entries takes at most as long as moving so many */
+/* A deletion gets the same timeout as a call that transfers this many bytes. */
+#define LOG_TRIM_BYTES (1 << 20)
 
 static void log_trim_continue(struct cluster *cluster, bool done)
 {
@@ -54,7 +57,8 @@ void log_trim_receive(struct cluster *cluster, const struct etcd_reply *reply)
 	log_trim_continue(cluster, reply->succeeded);
 }
 
-/* Rule "entries". */
+/* The deletion takes effect only if the checkpoint pointer is unchanged, and if every batch in the range is older than
+ * the oldest one to keep (rule "entries" in ../README.md). */
 void log_trim_run(struct cluster *cluster)
 {
 	struct log_trim *trim = &cluster->upkeep->trim;

@@ -3,8 +3,8 @@
  *
  * Under version 1 each batch overwrites the key "log", so earlier batches exist only in that history. A host sends such
  * batches until it has seen the cluster switch to a later version. Once all hosts have reported seeing the switch, a
- * checkpoint replaces those batches. That checkpoint is stored with pointer::complete set, which allows etcd to be
- * compacted. */
+ * checkpoint replaces those batches. That checkpoint is stored with checkpoint_pointer::complete set, which allows
+ * etcd to be compacted. */
 #include "fs/cluster/upkeep/state.h"
 
 void migration_begin(struct cluster *cluster, const struct checkpoint_pointer *pointer)
@@ -33,8 +33,9 @@ void migration_end(struct cluster *cluster)
 	cluster->upkeep->migration.history_needed = 0;
 }
 
-/* The host that was to store the last checkpoint of the migration may have failed. That needs another checkpoint, but no new
- * reports, which idle hosts would not send. */
+/* This host may take the migration for finished while the pointer does not, if the writer of the final checkpoint has
+ * failed. Setting `history_needed` to 1 then asks for another checkpoint without waiting for new reports, which idle
+ * hosts would not send. */
 bool migration_compare(struct cluster *cluster, const struct checkpoint_pointer *pointer)
 {
 	struct migration *migration = &cluster->upkeep->migration;
@@ -46,7 +47,8 @@ bool migration_compare(struct cluster *cluster, const struct checkpoint_pointer 
 	return !pointer->complete || migration->last_bare <= pointer->newer.count;
 }
 
-/* Rule "migration". */
+/* A host has switched once it reports that it has applied the last batch that may exist only in the history
+ * (rule "migration" in ../README.md). */
 bool migration_is_ripe(const struct cluster *cluster)
 {
 	sessions_each(session, cluster->machine)
@@ -61,7 +63,8 @@ bool migration_asks(const struct cluster *cluster)
 		!checkpoint_is_busy(cluster);
 }
 
-/* One request is enough, so the other hosts wait for their next batch. */
+/* Only the oldest host sends an extra batch to ask for the checkpoint, since one request is enough. The other hosts ask
+ * with their next regular batch. */
 bool migration_needs_batch(const struct cluster *cluster, const struct session *own)
 {
 	const struct migration *migration = &cluster->upkeep->migration;

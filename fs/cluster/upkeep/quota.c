@@ -1,15 +1,18 @@
-/* Watches etcd's space. A full etcd refuses heartbeats too, so hosts warn early and stop writes to files first. See upkeep.h. */
+/* Monitors how much of etcd's quota is in use. A full etcd also refuses the commits that keep sessions alive, so hosts
+ * warn early, and refuse writes to files before that happens. See upkeep.h. */
 #include <inttypes.h>
 #include <syslog.h>
 
 #include "fs/cluster/upkeep/state.h"
 
+/* The host asks etcd for its usage every LOOK_NS, and whenever the log has grown by 1 / LOOK_PART of the quota. */
 #define LOOK_NS (5000 * MS)
-#define LOOK_PART 64 /* it also looks whenever the log has grown by this part of the quota */
+#define LOOK_PART 64
 #define AMPLE_PERCENT 25
 #define WARN_PERCENT 60
 #define TIGHT_PERCENT 75
-/* Etcd needs room for the files in several checkpoints, and in the log between them. */
+/* The files may take 1 / COPIES of the quota, because etcd stores them in several checkpoints, and in the log between
+ * those. */
 #define COPIES 10
 
 void quota_note(struct cluster *cluster, size_t len)
@@ -29,7 +32,8 @@ bool quota_is_ample(const struct cluster *cluster)
 	return quota->used + quota->since < quota->size / 100 * AMPLE_PERCENT;
 }
 
-/* Rule "quota". */
+/* Space is short once TIGHT_PERCENT of the quota is in use (rule "quota" in ../README.md), or once the files exceed
+ * their share, see COPIES. */
 bool quota_is_tight(const struct cluster *cluster)
 {
 	const struct quota *quota = &cluster->upkeep->quota;
