@@ -43,8 +43,9 @@ const char *cluster_host_name(const struct cluster *cluster, uint32_t host)
 	return session ? session->card.name : "";
 }
 
-/* Two machines that mount after a memory snapshot have the same host id and boot id, and may have the same pids. But an earlier
- * mount on this machine has committed nothing since this one joined. */
+/* Returns true if `session`, which has this host's id and boot id, is from another machine that started from the same
+ * memory snapshot. Such a machine may even have the same pids. The sign is that its mount has committed since this
+ * mount joined, which an earlier mount on this machine has not. */
 static bool is_of_copy(const struct cluster *cluster, const struct session *session)
 {
 	const struct last_join *last_join = &cluster->config.last_join;
@@ -104,8 +105,8 @@ static bool is_own(const struct cluster *cluster, const struct session *session)
 	return session->id.mount == cluster->membership->mount;
 }
 
-/* Returns the time since a host's last batch, or since its last beat according to the last beat scan. This host knows
- * its own beats. */
+/* Returns how long the host of `session` has been silent: the time since its last batch, or since its last beat. Other
+ * hosts' beats are known only from the last scan of the beats. */
 static uint64_t silence_ms(
 	const struct cluster *cluster, const struct session *session, struct now now)
 {
@@ -162,8 +163,8 @@ struct cluster_figures cluster_figures(const struct cluster *cluster)
 	return figures;
 }
 
-/* A host reports only with its own batches. So an idle one is as far behind as it was then, and one whose heartbeat is
- * overdue has missed all batches since. */
+/* Appends one host's JSON object for the status. A host reports its progress only in its own batches. So "behind" is
+ * its lag at its last batch, unless it is silent or gone. Then all batches since count as missed too. */
 static void host_write(
 	const struct cluster *cluster, const struct session *session, struct text *text)
 {
@@ -192,7 +193,8 @@ static void host_write(
 	text_put(text, "}");
 }
 
-/* Lists the live sessions, and the hosts that have gone last. A restore ends many at once, so ties are counted. */
+/* Appends the hosts of all live sessions, and the GONE_KEPT hosts that left last. A restore ends many sessions in the
+ * same batch, so `ties` limits how many of those that ended at `horizon` are listed. */
 static void hosts_write(const struct cluster *cluster, struct text *text)
 {
 	const struct machine *machine = cluster->machine;
