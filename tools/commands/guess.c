@@ -13,7 +13,7 @@
 static const struct guess {
 	const char *words, *purpose;
 	const char *line;    /* the right command, which gets the same arguments */
-	const char *operand; /* if there are none */
+	const char *operand; /* shown in place of the arguments if the user gave none */
 } guesses[] = {
 	{" acquire take get grab claim hold obtain lease try trylock ",
 		"take a lock until lokt unlock", "lock", "NAME"},
@@ -52,7 +52,8 @@ static const struct guess {
 	{" restore load ", "add an export", "import", "lokt.json"},
 };
 
-/* Writes the arguments as words of a shell. A first one that is a text such as a branch goes through lokt name. */
+/* Appends the user's arguments to `line`, quoted for a shell. If the first should be a lock name but is free text, such
+ * as a git branch, it is written as $(lokt name TEXT). */
 static void arguments_write(char *line, size_t room, const struct guess *guess, char *const *rest)
 {
 	char word[WORD_QUOTED];

@@ -19,16 +19,17 @@
 #include "client/proc/process.h"
 
 #define LATE_MS 100 /* how long after another process the witness may get a signal */
-#define NEAR_MS 200 /* signals of different senders count as one within this time */
-#define SAME_MS 800 /* and so do those of one sender within this time */
+#define NEAR_MS 200 /* signals from different senders count as the same signal within this time */
+#define SAME_MS 800 /* signals from one sender count as the same signal within this time */
 
-/* For each signal, the last one that no question has matched yet. Real-time signals are counted, since they queue. */
+/* The signals that the witness has received, indexed by signal number. `last` is the latest receipt. `count` is how
+ * many have not yet matched a question from the warden; it exceeds 1 only for real-time signals, which queue. */
 struct memory {
 	struct signal_receipt last[NSIG];
 	unsigned count[NSIG];
 };
 
-/* How the witness begins. It is static, since the new process shares the caller's memory. */
+/* What the new witness process needs for its exec. It is static, since that process shares the caller's memory. */
 static struct {
 	const char *program;
 	char **argv;
@@ -45,7 +46,8 @@ bool signal_receipt_matches(const struct signal_receipt *one, const struct signa
 		(same ? other->delayed || apart_ms <= SAME_MS : apart_ms <= NEAR_MS);
 }
 
-/* Notes the pending signals. The warden's own are no news to it. */
+/* Reads the pending signals from the signalfd `signals` into `memory`. Ignores those that the warden itself has
+ * sent. */
 static void signals_note(struct memory *memory, int signals)
 {
 	struct signalfd_siginfo info;
@@ -105,7 +107,8 @@ int witness_main(void)
 	return EXIT_SUCCESS;
 }
 
-/* In the new process. If the exec fails, it has at least another name. */
+/* Runs in the new process, and executes lokt as the witness. If the exec fails, the process acts as the witness anyway,
+ * and only its process name changes. */
 static int witness_become(void *data)
 {
 	(void)data;
@@ -115,7 +118,8 @@ static int witness_become(void *data)
 	return witness_main();
 }
 
-/* Runs lokt through its dynamic loader, if it has one, since pidof(8) and its kin compare /proc/PID/exe. */
+/* Fills `birth` with the witness's program and arguments. The witness runs lokt through the dynamic loader, if there is
+ * one, because tools such as pidof(8) would otherwise recognize it as lokt by /proc/PID/exe. */
 static void birth_plan(char *const *argv)
 {
 	static char name[] = PROCESS_WITNESS, flag[] = WITNESS_FLAG;
