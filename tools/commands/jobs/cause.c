@@ -11,9 +11,10 @@
 #include "client/proc/holder.h"
 #include "client/records.h"
 
-#define WEEKDAY_MS (6LL * 24 * 3600 * 1000) /* a weekday names one day within this time */
+/* Up to this age, a weekday is enough to identify a day. */
+#define WEEKDAY_MS (6LL * 24 * 3600 * 1000)
 
-/* Returns a past moment in local time: "Mon 03:00", or its date if it is older than a week. */
+/* Formats a past time in local time, as "Mon 03:00", or as a date if it is six days old or more. */
 static const char *moment_text(int64_t ms, int64_t now_ms)
 {
 	const time_t seconds = ms / 1000;
@@ -40,8 +41,8 @@ static const char *clock_text(const struct job_row *row)
 		duration_coarse(start_ms - row->now_ms));
 }
 
-/* Returns true if the holder is a run of the job. A plain lease is not if a start of the job was refused during it: an operator has
- * probably taken that lease to keep the job out. */
+/* Returns true if the holder is a run of the job. An ordinary lease does not count if the job was refused its lock
+ * during that lease, because an operator has probably taken the lease to keep the job out. */
 static bool holder_is_run(const struct job_row *row, const struct party *holder)
 {
 	return !holder->lease || holder_has_grace(holder->json) ||
@@ -93,7 +94,8 @@ static const char *failing_text(const struct job_row *row)
 	return clauses(failures_clause(row), ending_clause(row));
 }
 
-/* The record has no refusals by a cooldown, so it cannot tell whether the job starts meanwhile. */
+/* Describes the lock's cooldown, if it has one. The job's record omits refusals due to a cooldown, so the text cannot
+ * say whether the job still tries to run. */
 static const char *cooling_text(const struct job_row *row)
 {
 	const char *left = left_text(json_int(row->lock.cooldown, "remaining_ms", 0));

@@ -18,7 +18,7 @@
 #include "client/mount/timed_call.h"
 #include "explain/refusal.h"
 
-/* Returns false after a message if the mount keeps no records, or does not know them now. */
+/* Returns true if the mount can provide job records now. Otherwise prints the reason, and returns false. */
 static bool records_accept(const struct mount *mount)
 {
 	cJSON *records = records_read(mount, NULL);
@@ -36,7 +36,8 @@ static bool records_accept(const struct mount *mount)
 	return !lack;
 }
 
-/* Returns false after a message if the daemon or a host is too old for the change. Without a status the daemon decides. */
+/* Returns false, after a message, if the daemon or a cluster host is too old for --ack or --user. If the mount's status
+ * cannot be read, returns true and leaves the decision to the daemon. */
 static bool change_accept(const struct job_change *change, const struct mount *mount)
 {
 	char why[RECORDS_TEXT];
@@ -47,7 +48,8 @@ static bool change_accept(const struct job_change *change, const struct mount *m
 	return false;
 }
 
-/* Says whose trouble has ended, and whose remains. */
+/* Prints the result of --ack for each user whose job `name` was in trouble. `asked` is the uid from --user, or
+ * RECORDS_ANY_USER. `before` and `after` are the job records from before and after the change. */
 static void acks_print(const char *name, int64_t asked, const cJSON *before, const cJSON *after)
 {
 	char user[USER_TEXT];
@@ -74,7 +76,8 @@ static void acks_print(const char *name, int64_t asked, const cJSON *before, con
 		printf("%s (%s) is not in trouble\n", name, user);
 }
 
-/* An admin also ends the watches of other users, and must learn that. Anybody else must learn which remain. */
+/* Prints the result of --forget: which users' jobs were forgotten, and which are still watched. An admin's --forget
+ * also ends other users' watches, while an ordinary user's leaves them in place. */
 static void forgotten_print(const char *name, const cJSON *before, const cJSON *after)
 {
 	char user[USER_TEXT];
@@ -130,7 +133,8 @@ struct forgotten_job {
 	const char *name;
 };
 
-/* For timed_call(): removes the caller's saved lines, which may hold a secret. */
+/* Removes the job's error output that was saved for this user, since it may contain a secret. Runs through
+ * timed_call(). */
 static char *lines_forget(const void *data)
 {
 	const struct forgotten_job *job = data;
@@ -148,7 +152,7 @@ static int name_change(const struct job_change *change, const struct mount *moun
 	cJSON *after = err ? NULL : records_read(mount, NULL);
 	const bool own = change->uid == RECORDS_ANY_USER || change->uid == geteuid();
 
-	/* An admin may have forgotten the job already. */
+	/* Remove the saved output after ENOENT too, since an admin may have forgotten the job already. */
 	if (!change->ack && own && (err == 0 || err == ENOENT))
 		free(timed_call(lines_forget, &(struct forgotten_job){mount, name}));
 	if (err == 0 && change->ack)

@@ -33,7 +33,8 @@ struct party own_party(const struct job_row *row, const char *key)
 	return party_of(NULL);
 }
 
-/* The board leaves out what guard --grace adds to a label. */
+/* Returns the text that names the owner of a hold or a freeze, without the suffix that `guard --grace` adds to a
+ * label. */
 static const char *owner_text(const char *label, int64_t uid)
 {
 	return str("%s", label_who(str("%.*s", (int)label_base_len(label), label), uid).text);
@@ -62,7 +63,8 @@ const char *running_clause(const struct job_row *row)
 		return "";
 	if (run.lease && !holder_has_grace(run.json))
 		return "";
-	if (json_int(row->last, "token", -1) == run.token) /* only its heirs are left */
+	/* The run has ended, and only processes that it left behind still hold the lock. */
+	if (json_int(row->last, "token", -1) == run.token)
 		return "";
 	return str("running %s%s", duration_coarse(run.age_ms), str_opt(": ", run.reason));
 }
@@ -84,7 +86,8 @@ const char *freeze_clause(const struct job_row *row, bool blame)
 		str_opt(": ", *freeze->reason ? freeze->reason : freeze->label));
 }
 
-/* Returns how a failed run without an outcome lost its hold. */
+/* Returns a phrase that says how the run `last` lost its lock. It is for a run that failed without an exit code or a
+ * signal. */
 static const char *loss_text(const cJSON *last)
 {
 	if (json_is(last, "reason", "gone"))

@@ -28,13 +28,13 @@ struct jobs_options {
 	const char *where, *user;
 	struct job_change change;
 	bool all, json, html, forget, trouble;
-	const char *since; /* the flag's first word, or NULL */
-	int64_t since_ms;  /* its value, since 1970 */
+	const char *since; /* the first word of the value of --since, or NULL */
+	int64_t since_ms;  /* the time that --since gives, in ms since 1970 */
 	char **patterns;   /* names, and prefixes that end with '*' */
 	int count;
 };
 
-/* Returns CODE_OK, or CODE_USAGE after a message. */
+/* Checks that an operand is a valid lock name or prefix. Returns CODE_OK, or CODE_USAGE after a message. */
 static int pattern_accept(const struct args *args, const char *pattern)
 {
 	if (!strchr(pattern, '*'))
@@ -142,7 +142,7 @@ static bool jobs_options_parse(struct jobs_options *options, int argc, char **ar
 		(*code = jobs_options_check(options, &args)) == CODE_OK;
 }
 
-/* Returns true if a row has a name that matches. With `watched` only a watch counts. */
+/* Returns true if some row's name matches `pattern`. If `watched` is true, only watched jobs count. */
 static bool rows_match(const struct job_rows *rows, const char *pattern, bool watched)
 {
 	for (const struct job_row *row = rows->all; row < rows->all + rows->count; row++)
@@ -166,7 +166,8 @@ static void unmatched_say(const struct job_rows *rows, const char *pattern)
 	known_finish(&known);
 }
 
-/* Returns true if the command finds something for each operand, or else says which finds nothing. */
+/* Returns true if each operand matches a job; with --trouble, only watched jobs count. Prints a message for each
+ * operand that does not. With --trouble and no operands, at least one job must be watched. */
 static bool patterns_confirm(const struct jobs_options *options, const struct job_rows *rows)
 {
 	bool found = true;
@@ -200,7 +201,8 @@ static bool row_is_asked(const struct job_row *row, const void *context)
 	return asked && (row->trouble || !options->trouble);
 }
 
-/* A prefix is no job, so its freeze has no row. It is no trouble either. */
+/* Fills job_rows::freezes with the freezes on a prefix or on @all that affect the selected names. These have no row,
+ * since a prefix is not a job. With --trouble the list stays empty. */
 static void freezes_select(const struct jobs_options *options, struct job_rows *rows)
 {
 	rows->freezes = cJSON_CreateArray();
@@ -259,7 +261,8 @@ static void reboot_warn(const struct sample *sample)
 		boot_hint(sample->point, sample->status);
 }
 
-/* Prints the rows. Returns the exit code, which is CODE_ERROR if the board is not known to be right. */
+/* Selects and prints the rows, and returns the exit code. That is CODE_ERROR if the rows may be out of date, as on a
+ * host that is cut off. */
 static int rows_answer(
 	const struct jobs_options *options, const struct sample *sample, struct job_rows *rows)
 {
@@ -282,7 +285,8 @@ static int rows_answer(
 	return found ? CODE_OK : CODE_NOT_FOUND;
 }
 
-/* A host that is cut off shows its last board, but gives no verdict: another host may have run the jobs since. */
+/* Prints the table or the JSON, and returns the exit code. A host that is cut off from its cluster shows the last state
+ * that it knew. With --trouble it shows no rows, since another host may have run the jobs meanwhile. */
 static int command_execute(const struct jobs_options *options)
 {
 	struct job_rows rows = {0};
@@ -301,7 +305,8 @@ static int command_execute(const struct jobs_options *options)
 	return code == CODE_ERROR && options->trouble ? CODE_NOT_FOUND : code;
 }
 
-/* Prints a page even if the mount is down, so that a published page says so. */
+/* Implements --html, and returns the exit code. It prints a page even if the mount is down, so that a published page
+ * reports the outage. */
 static int page_answer(const struct jobs_options *options)
 {
 	struct job_rows rows = {0};

@@ -18,10 +18,10 @@
 enum { COLUMN_JOB, COLUMN_STATE, COLUMN_RUNS, COLUMN_LAST_OK, COLUMN_NOW, COLUMNS };
 
 #define GAPS (2 * (COLUMNS - 1))
-#define RUNS_LEAST 4 /* as wide as its head */
+#define RUNS_LEAST 4 /* the least width of the column RUNS, that of its heading */
 
 static const struct column columns[COLUMNS] = {
-	[COLUMN_JOB] = {.head = "JOB", .leaves = 44}, /* for STATE and NOW */
+	[COLUMN_JOB] = {.head = "JOB", .leaves = 44}, /* room for STATE and NOW */
 	[COLUMN_STATE] = {.head = "STATE"},
 	[COLUMN_RUNS] = {.head = "RUNS", .rank = 3},
 	[COLUMN_LAST_OK] = {.head = "LAST OK", .rank = 2},
@@ -30,7 +30,8 @@ static const struct column columns[COLUMNS] = {
 
 /* ---- the table ---- */
 
-/* Returns how many runs each row shows. On a terminal the oldest make room for the texts of trouble and of skipped starts. */
+/* Returns how many runs each row may show. On a terminal, the oldest runs are dropped to make room for the column NOW,
+ * whose text should stay whole if it reports trouble or a skipped run. */
 static size_t runs_fit(const struct job_rows *rows, const struct job_words words[])
 {
 	size_t title = strlen("JOB"), state = 0, last_ok = strlen("LAST OK"), now = 0;
@@ -108,14 +109,14 @@ bool job_rows_print(const struct job_rows *rows)
 
 /* ---- JSON ---- */
 
-/* Adds a text, or null for NULL. */
+/* Adds `text` to a JSON object as the member `key`, or null if `text` is NULL. */
 static bool text_add(cJSON *object, const char *key, const char *text)
 {
 	return text ? cJSON_AddStringToObject(object, key, text)
 		    : cJSON_AddNullToObject(object, key);
 }
 
-/* Adds a copy of a member of a record, or null if it has none. */
+/* Copies the member `key` of `record` to `object`, or adds null if `record` lacks it. */
 static bool member_copy(cJSON *object, const cJSON *record, const char *key)
 {
 	const cJSON *member = cJSON_GetObjectItemCaseSensitive(record, key);

@@ -38,7 +38,7 @@ static enum health health_of(const cJSON *record)
 	return json_is(last, "result", "ok") ? HEALTH_OK : HEALTH_UNTOLD;
 }
 
-/* `record` may be NULL. */
+/* Returns the row for a job's record. `record` is NULL for a lock name that has none. */
 static struct job_row row_of(const char *name, const cJSON *record)
 {
 	return (struct job_row){.name = name,
@@ -54,8 +54,8 @@ static struct job_row row_of(const char *name, const cJSON *record)
 		.trouble = json_true(record, "trouble")};
 }
 
-/* Makes the one row of the records from `first` up to `end`, which have no watch. The runs of several users cannot be put in
- * order, so the row then has only the last. */
+/* Returns a single row for the unwatched records of one name, from `first` up to `end`. The runs of different users
+ * cannot be put in order, so with several records job_row::runs has only the latest run. */
 static struct job_row row_merge(const cJSON *first, const cJSON *end)
 {
 	const cJSON *latest = first;
@@ -81,7 +81,8 @@ static int row_rank(const struct job_row *row)
 	return row->health == HEALTH_FAILED || row->acked ? 2 : 3;
 }
 
-/* Adds the rows of the name of `first`. Its records follow each other. Returns the first record of the next name. */
+/* Adds the rows for the lock name of the record `first`: one for each watch, or a single row if there is no watch. The
+ * records of a name are adjacent. Returns the first record of the next name. */
 static const cJSON *name_add(struct job_rows *rows, const cJSON *first)
 {
 	const char *name = json_text(first, "name");
@@ -110,7 +111,7 @@ static int name_compare(const void *left, const void *right)
 	return strcmp(a->name, b->name);
 }
 
-/* Adds a row for each declared name that has no record, and sorts all rows by name. A prefix is no job. */
+/* Adds a row for each declared name that has no record, and sorts all rows by name. A declared prefix gets no row. */
 static void declarations_add(struct job_rows *rows, const cJSON *records)
 {
 	const size_t sorted = rows->count;
@@ -126,7 +127,8 @@ static void declarations_add(struct job_rows *rows, const cJSON *records)
 	qsort(rows->all, rows->count, sizeof(*rows->all), name_compare);
 }
 
-/* Gives a lock to the rows of its name, or adds a row for it. The first `sorted` rows are in the order of their names. */
+/* Stores the status `lock` in each row with that lock's name, or adds a row if there is none. Only the first `sorted`
+ * rows are searched; they must be sorted by name. */
 static void lock_add(struct job_rows *rows, size_t sorted, const cJSON *lock)
 {
 	const struct job_row key = row_of(json_text(lock, "name"), NULL);

@@ -17,16 +17,18 @@
 #include "client/mount/timed_call.h"
 #include "explain/refusal.h"
 
-#define PATIENCE_MS (2 * TIMED_CALL_MS) /* cluster_confirm() alone may take half of it */
-#define SAID ECANCELED                  /* the errno of a reader that has printed the cause */
-#define PREFIX "lokt: "                 /* of each message */
+/* The time limit for the child that reads the mount. cluster_confirm() alone may take half of it. */
+#define PATIENCE_MS (2 * TIMED_CALL_MS)
+#define SAID ECANCELED  /* the child's errno if it has printed its error */
+#define PREFIX "lokt: " /* the start of each message */
 
 struct reader {
 	const char *where;
-	int messages; /* its standard error */
+	int messages; /* the descriptor that becomes the child's standard error */
 };
 
-/* Says why the texts of the two files have no jobs. `records` is NULL if the daemon has no such file. */
+/* Prints why the mount has no job records. `status` and `records` are the texts of status.json and jobs.json; `records`
+ * is NULL if the daemon has no such file. */
 static void lack_say(const struct mount *mount, const char *status, const char *records)
 {
 	char why[RECORDS_TEXT] = "its jobs.json has an unknown form";
@@ -36,7 +38,7 @@ static void lack_say(const struct mount *mount, const char *status, const char *
 	say("the mount knows no jobs: %s", why);
 }
 
-/* Returns true, after a message, if the mount grants no lock. */
+/* Returns true, after a message, if the mount grants no locks because it cannot write its log. */
 static bool mount_refuses(const struct mount *mount)
 {
 	char *metrics = mount_slurp(mount, "metrics");
@@ -49,8 +51,8 @@ static bool mount_refuses(const struct mount *mount)
 	return refuses;
 }
 
-/* Returns the sample as one JSON text, or NULL after a message. It reads the status first: a run that ends in between then
- * shows in both files, and not in neither. */
+/* Returns status.json, jobs.json and the state of the mount as one JSON text, or NULL after a message. It
+ * reads the status first, so that a run which ends between the two reads appears in both files instead of neither. */
 static char *sample_write(const struct mount *mount)
 {
 	const bool current = cluster_confirm(mount, "@all") != CURRENT_UNKNOWN;
@@ -88,7 +90,8 @@ static char *reader_run(const void *data)
 	return text;
 }
 
-/* Prints the reader's messages, and keeps them in sample::said. Closes the descriptor. */
+/* Prints the messages that the child has written to the descriptor `messages`, and keeps them in sample::said. Closes
+ * the descriptor. */
 static void messages_relay(struct sample *sample, int messages)
 {
 	struct lines lines;
@@ -118,7 +121,8 @@ static void failure_say(struct sample *sample, int err)
 	say("%s", sample->said);
 }
 
-/* Returns the text of sample_write(), which the caller frees, or NULL after a message. */
+/* Runs reader_run() in a child process, and prints its messages. Returns the child's JSON text, which the caller frees,
+ * or NULL after a message. */
 static char *reader_await(struct sample *sample, const char *where)
 {
 	const struct reader reader = {where, memfd_create("messages", MFD_CLOEXEC)};

@@ -74,7 +74,8 @@ static const char *user_text(const struct job_row *row)
 	return str("%s", user);
 }
 
-/* The --forget of an admin or an owner ends the watches of all users, so they get the advice only for a name with one user. */
+/* Suggests --forget for an overdue job that no longer starts. The --forget of an admin or of the declaration's owner
+ * ends all users' watches, so they get this advice only if just one user has the job. */
 static void forget_advise(
 	const struct job_row *row, struct advice *advice, const struct reasons *reasons)
 {
@@ -89,7 +90,8 @@ static void forget_advise(
 			"lokt jobs --forget %s", row->name);
 }
 
-/* Without --user, a member would acknowledge the jobs of all users. */
+/* Suggests --ack if the caller may acknowledge this job. If several users have the job and the caller may acknowledge
+ * them all, adds --user, so that the command affects only this row. */
 static void ack_advise(
 	const struct job_row *row, struct advice *advice, const struct reasons *reasons)
 {

@@ -17,7 +17,8 @@
 
 #define RUNS_TEXT 128 /* room for the marks of all runs of a record */
 
-/* The ending comes first, since a narrow terminal cuts the rest. */
+/* Describes a job's failure, such as "exit 3, 1h ago; failed 2 times". How the run ended comes first, since a narrow
+ * terminal cuts off the rest. */
 static const char *failure_text(const struct job_row *row)
 {
 	const int64_t failures = json_int(row->record, "failures", 0);
@@ -48,7 +49,7 @@ static const char *use_text(const struct job_row *row)
 	return clauses(holders, overlap_clause(row));
 }
 
-/* Returns NOW for a job that is not overdue. */
+/* Returns the text of the column NOW for a job that is not overdue. */
 static const char *now_text(const struct job_row *row)
 {
 	const char *past = "";

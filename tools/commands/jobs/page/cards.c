@@ -15,14 +15,15 @@
 #include "core/base/word.h"
 #include "explain/party.h"
 
-#define LISTED 8 /* holders of a card, and as many waiters and freezes */
+/* A card lists at most this many holders, and as many waiters and freezes. */
+#define LISTED 8
 #define BRIEF_LISTED 1
 #define BRIEF_DESCRIPTION 80 /* bytes */
 
-/* One of a card's three lists. */
+/* The state of a card's list of holders, waiters or freezes, while it is printed. */
 struct card_list {
-	const char *part; /* that prints an item */
-	size_t count;     /* of the items so far, also those left out */
+	const char *part; /* the name of the HTML template for one item */
+	size_t count;     /* the number of items so far, including those left out */
 };
 
 static size_t listed_most(const struct cards *cards)
@@ -66,7 +67,8 @@ static void claims_put(const struct cards *cards, const struct job_row *row)
 	list_end(cards, &waiters);
 }
 
-/* A name that is not in use has no entry in the status, and only the wide freezes. */
+/* Returns the next freeze on the row's lock after `freeze`; start with NULL. A lock that is not in use has no entry in
+ * the status, so its freezes are looked up among those on a prefix or on @all. */
 static const cJSON *freeze_next(
 	const struct cards *cards, const struct job_row *row, const cJSON *freeze)
 {
@@ -91,7 +93,7 @@ static void description_spell(char out[DESCRIPTION_TEXT], const struct job_row *
 	snprintf(out, DESCRIPTION_TEXT, "%s", json_text(row->declared, "description"));
 	if (!brief || strlen(out) <= len)
 		return;
-	while (len > 0 && (out[len] & 0xc0) == 0x80) /* within a letter */
+	while (len > 0 && (out[len] & 0xc0) == 0x80) /* inside a UTF-8 character */
 		len--;
 	strcpy(out + len, "…");
 }

@@ -14,8 +14,8 @@
 #include "commands/stats/cell.h"
 #include "ticks.h"
 
-/* A lane is 26 units high, from the top down. */
-#define FLOOR 20 /* on which the bars stand */
+/* A lane, which is one job's timeline, is 26 SVG units high. The y coordinate grows downwards. */
+#define FLOOR 20 /* the y coordinate of the bottom of the bars */
 #define BAR_LEAST 4
 #define BAR_MOST 14
 #define SCALE_LEAST_MS                                                                             \
@@ -23,10 +23,10 @@
 #define PATH_TEXT (LANE_COLUMNS * sizeof("M720 20v-14h720v14z"))
 #define NOTE_TEXT 512
 
-/* A scaled bar is the higher, the longer its longest run took. */
+/* How a mark is drawn. The height of a SCALED_BAR grows with the duration of the longest run in its column. */
 enum shape { BAR, SCALED_BAR, LINE, DOT };
 
-/* The paths of a lane, from the back to the front. style.css has their classes. */
+/* The SVG paths that make up a lane, from back to front. `style` is a class in style.css. */
 static const struct layer {
 	const char *style;
 	enum mark mark;
@@ -46,8 +46,8 @@ static const struct layer {
 /* A lane at one resolution. */
 struct drawing {
 	const struct lane *lane;
-	size_t width;      /* the columns that are merged into one */
-	uint32_t scale_ms; /* the run that gets the highest bar */
+	size_t width;      /* how many columns are merged into one */
+	uint32_t scale_ms; /* the duration that gets the highest bar */
 };
 
 /* Returns the height of a layer in the merged column at `x`, or -1 if it has no mark there. */
@@ -69,7 +69,7 @@ static int height_at(const struct drawing *drawing, const struct layer *layer, s
 			drawing->scale_ms);
 }
 
-/* Writes a shape for each stretch of columns that look the same. */
+/* Writes the SVG path of one layer. Adjacent columns that look the same share one shape. */
 static void path_write(
 	char path[PATH_TEXT], const struct drawing *drawing, const struct layer *layer)
 {
@@ -90,7 +90,7 @@ static void path_write(
 	}
 }
 
-/* Returns the bytes that it has printed. */
+/* Prints the SVG paths of a lane. Returns the number of bytes printed. */
 static size_t paths_put(struct markup *markup, const struct drawing *drawing)
 {
 	const size_t before = markup->size;
@@ -109,7 +109,8 @@ static size_t paths_put(struct markup *markup, const struct drawing *drawing)
 	return markup->size - before;
 }
 
-/* Returns the finest drawing that fits, or else the coarsest. */
+/* Returns the lane's drawing with the highest resolution whose SVG fits into `bytes`. If none fits, all columns are
+ * merged into one. */
 static struct drawing drawing_fit(const struct lane *lane, size_t bytes)
 {
 	static const size_t widths[] = {1, 2, 4, 8, 16, 24, 48, 144};
@@ -127,7 +128,7 @@ static struct drawing drawing_fit(const struct lane *lane, size_t bytes)
 	return drawing;
 }
 
-/* Writes a lane in words: "12 ok, 1 failed". */
+/* Writes a summary of a lane's events, such as "12 ok, 1 failed". */
 static void summary_spell(char out[NOTE_TEXT], const struct lane *lane)
 {
 	static const char *const words[MARKS] = {[MARK_HELD] = "running",
@@ -185,7 +186,7 @@ static bool row_has_news(const struct job_row *row)
 	return used || row->lock.freeze.json || row->acked || row->health == HEALTH_FAILED;
 }
 
-/* `lane` may be NULL. */
+/* Prints one job's row of the table, without a timeline if `lane` is NULL. */
 static void row_put(struct markup *markup, const struct job_row *row, size_t index,
 	const struct lane *lane, size_t lane_bytes)
 {

@@ -14,11 +14,11 @@
 
 #define NOTABLE_MS 1000 /* a shorter wait or slowdown gets no note */
 
-/* One reading of the log. */
+/* The state while the audit log is read and its events are assigned to lanes. */
 struct sorter {
 	struct lanes *lanes;
 	const struct policy *policy;
-	void *freezes; /* a tree of the runs whose end has not been read */
+	void *freezes; /* a tsearch(3) tree of the freezes whose end has not been read yet */
 	bool failed;   /* an allocation failed */
 };
 
@@ -53,7 +53,8 @@ static size_t column_of(const struct lanes *lanes, int64_t ms)
 	return (size_t)MAX(0, MIN(column, LANE_COLUMNS - 1));
 }
 
-/* Marks the columns of a period. Returns false if it ended before the timeline. */
+/* Sets `mark` in the lane's columns from `from_ms` to `to_ms`. Returns false if that period ended before the timeline
+ * begins. */
 static bool lane_paint(const struct lanes *lanes, struct lane *lane, enum mark mark,
 	int64_t from_ms, int64_t to_ms)
 {
@@ -84,7 +85,8 @@ static void wide_freeze_paint(const struct sorter *sorter, const struct run *fre
 			lane_paint(lanes, lane, MARK_FROZEN, freeze->at_ms, end_ms);
 }
 
-/* A daemon that was down reports the end of a freeze late. */
+/* Marks a freeze in the lanes that it covers. The mark ends no later than the freeze's expiry, because a daemon that
+ * was down logs the end late. */
 static void freeze_paint(const struct sorter *sorter, const struct run *freeze, int64_t end_ms)
 {
 	const struct lanes *lanes = sorter->lanes;
@@ -106,7 +108,8 @@ static int freeze_compare(const void *left, const void *right)
 	return order ? order : strcmp(a->label, b->label);
 }
 
-/* Paints the open freeze with the name and label of `key`, and forgets it. Returns false if its beginning was not read. */
+/* Ends the open freeze with the name and label of `key`: marks it in its lanes, and removes it from the tree. Returns
+ * false if no such freeze is open. */
 static bool freeze_close(struct sorter *sorter, const struct run *key, int64_t end_ms)
 {
 	struct run *const *node = tfind(key, &sorter->freezes, freeze_compare);
@@ -139,7 +142,7 @@ static void freeze_see(struct sorter *sorter, const struct run *run)
 
 	if (run->state != RUN_THAWED) {
 		freeze_open(sorter, run);
-	} else if (!known) { /* it began before the complete part of the log */
+	} else if (!known) { /* the freeze began before the complete part of the log */
 		struct run freeze = *run;
 
 		freeze.at_ms = sorter->lanes->query.coverage.complete_ms;
@@ -158,7 +161,8 @@ static void runner_set(struct runner *runner, const struct run *run)
 		runner->group, run->names, run->group ? strnlen(run->names, SPEC_MAX) : 0) = '\0';
 }
 
-/* `blocker` was in the way, unless it is NULL or has no token. */
+/* Marks the time that `run` waited for its lock. If this is the lane's longest wait so far and lasted at least
+ * NOTABLE_MS, also records `blocker` as its cause. `blocker` is unknown if it is NULL or has no token. */
 static void wait_see(const struct lanes *lanes, struct lane *lane, const struct run *run,
 	const struct runner *blocker)
 {
@@ -214,7 +218,9 @@ static void lane_see(struct sorter *sorter, struct lane *lane, const struct run 
 	const struct lanes *lanes = sorter->lanes;
 
 	switch (run->state) {
-	case RUN_GRANTED: /* a group may have waited for another of its names */
+	case RUN_GRANTED:
+		/* Blame the previous holder only if it left during the wait. A request for a group of locks may have
+		 * waited for another of them. */
 		wait_see(lanes, lane, run,
 			lane->left_ms > run->at_ms - run->waited_ms ? &lane->leaver : NULL);
 		runner_set(&lane->holder, run);
@@ -235,7 +241,8 @@ static void lane_see(struct sorter *sorter, struct lane *lane, const struct run 
 	}
 }
 
-/* The log's first line is known before any run is seen, so the timeline moves before it has a mark. */
+/* If lanes::starts_with_log is set, moves the timeline's start forward to the mount's first log line. That line is read
+ * before any run, so the start never moves once a mark has been set. */
 static void start_settle(struct lanes *lanes)
 {
 	const struct coverage *log = &lanes->query.coverage;
@@ -264,7 +271,8 @@ static int name_compare(const void *left, const void *right)
 	return strcmp(*(const char *const *)left, *(const char *const *)right);
 }
 
-/* Several users' rows of one name share a lane. Returns false without memory. */
+/* Creates a lane for each lock name in `rows`, sorted by name. Several users' rows with the same name share a lane.
+ * Returns false if memory runs out. */
 static bool lanes_make(struct lanes *lanes, const struct job_rows *rows)
 {
 	const char **names = calloc(rows->count, sizeof(*names));
@@ -299,7 +307,8 @@ int lanes_read(struct lanes *lanes, const struct mount *mount, const struct job_
 	lanes->query.data = NULL;
 	tally_finish(&lanes->query.tally);
 	start_settle(lanes);
-	while (sorter.freezes) /* a node begins with its key */
+	/* Close the freezes that are still open. A tsearch(3) node begins with a pointer to its key. */
+	while (sorter.freezes)
 		freeze_close(&sorter, *(struct run **)sorter.freezes, lanes->to_ms);
 	return sorter.failed ? ENOMEM : err;
 }

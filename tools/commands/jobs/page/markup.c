@@ -14,7 +14,8 @@ static void bytes_put(struct markup *markup, const char *bytes, size_t len)
 		fwrite(bytes, 1, len, markup->out);
 }
 
-/* Returns the replacement of a code point, or NULL if it is safe in text and in an attribute between double quotes. */
+/* Returns the HTML that replaces the code point `code`, or NULL if it is safe both in text and in a double-quoted
+ * attribute. */
 static const char *letter_escape(int32_t code)
 {
 	switch (code) {

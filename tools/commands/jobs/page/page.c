@@ -21,21 +21,21 @@
 
 #define DAY_MS (24LL * 3600 * 1000)
 #define PAGE_BYTES 1900000 /* a page that would be larger loses detail */
-#define PATIENCE_MS 120000 /* for the log and the descriptions */
+#define PATIENCE_MS 120000 /* the time limit for reading the log and the descriptions */
 #define LINE_TEXT 256
 #define FREEZES_LISTED 8
 
-/* One way to print a page. */
+/* A page, and the level of detail with which to print it. */
 struct page_variant {
 	const struct page *page;
 	const struct lanes *lanes; /* NULL: there is no timeline */
 	const char *failure;       /* why the log could not be read, or NULL */
-	size_t lane_bytes;         /* for the marks of each lane */
-	bool brief;                /* as for cards_put() */
+	size_t lane_bytes;         /* the most bytes for the SVG of each lane */
+	bool brief;                /* see cards::brief */
 };
 
 struct counts {
-	size_t trouble, acked, watched, held, waiting, frozen; /* rows */
+	size_t trouble, acked, watched, held, waiting, frozen; /* numbers of rows */
 };
 
 static struct counts counts_of(const struct job_rows *rows)
@@ -55,7 +55,7 @@ static struct counts counts_of(const struct job_rows *rows)
 	return counts;
 }
 
-/* Writes the headline. Returns its tone for the style. */
+/* Writes the page's headline to `out`. Returns its tone, which selects its style: "good", "plain" or "bad". */
 static const char *verdict_spell(
 	char out[LINE_TEXT], const struct page *page, const struct counts *counts)
 {
@@ -169,7 +169,8 @@ static size_t page_variant_size(const struct page_variant *variant)
 	return counter.size;
 }
 
-/* Returns the page, which the caller frees, or NULL with errno set. The lanes share the bytes that the texts leave. */
+/* Returns the page's HTML, which the caller frees, or NULL with errno set. It first measures the page with minimal
+ * lanes, and then divides the rest of PAGE_BYTES among the lanes. */
 static char *page_write(const struct page *page, const struct lanes *lanes)
 {
 	struct page_variant variant = {.page = page, .lanes = lanes};

@@ -5,7 +5,8 @@
 #include <time.h>
 
 #define TICKS 8
-#define MARGIN 80 /* thousandths at each end of the axis, where a label has no room */
+/* No tick is drawn within this many thousandths of either end of the axis, where its label would not fit. */
+#define MARGIN 80
 #define MINUTE 60
 #define HOUR (60 * MINUTE)
 #define DAY (24 * HOUR)
@@ -43,7 +44,8 @@ static struct tm local_of(int64_t seconds)
 	return local;
 }
 
-/* Each tick has the offset from UTC of its own time, since summer time may begin or end between two. */
+/* If the ticks are more than an hour apart, each uses the UTC offset of its own time, since daylight saving time may
+ * begin or end between two ticks. */
 void ticks_put(struct markup *markup, const char *part, int64_t from_ms, int64_t to_ms)
 {
 	const int64_t step = step_choose(to_ms - from_ms);
