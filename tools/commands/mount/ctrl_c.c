@@ -8,7 +8,8 @@
 #include "base/output.h"
 #include "base/system.h"
 
-/* SIGPIPE follows if Ctrl-C has ended the reader of the messages. SIGALRM limits a wait. */
+/* The signals that ctrl_c_defer() catches. SIGPIPE can follow a Ctrl-C that has ended the program reading our messages.
+ * SIGALRM ends the one-second wait in ctrl_c_call(). */
 static const int numbers[] = {SIGINT, SIGQUIT, SIGTERM, SIGHUP, SIGPIPE, SIGALRM};
 #define NUMBERS (sizeof(numbers) / sizeof(*numbers))
 
@@ -38,8 +39,9 @@ enum interrupt_level ctrl_c_level(void)
 	return (enum interrupt_level)level;
 }
 
-/* timeout(1) or a closed terminal sends a second signal to the whole process group, which would kill the program that undoes our
- * change. A program inherits ignored signals, so ignoring them here protects it. */
+/* Ignores the deferred signals except SIGALRM, so that the programs started from now on ignore them too. timeout(1) or
+ * a closed terminal sends a second signal to the whole process group, which would kill the program that undoes our
+ * change. */
 static void signals_ignore(void)
 {
 	for (size_t i = 0; i < NUMBERS; i++)
@@ -77,7 +79,7 @@ bool ctrl_c_systemctl(bool user, const char *verb, const char *unit, bool quiet)
 		return false;
 	if (strcmp(verb, "restart") == 0) {
 		say("still waiting for the unit to start; press Ctrl-C again to give up, and to leave the unit as it was");
-		verb = "start"; /* joins the job that is under way */
+		verb = "start"; /* waits for the restart that systemd has begun */
 	}
 	return level == INTERRUPT_ONCE && systemctl_call(user, verb, unit, quiet);
 }

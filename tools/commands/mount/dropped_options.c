@@ -8,7 +8,8 @@
 #include "base/spelling.h"
 #include "client/setup/remount.h"
 
-/* Returns the next character of a text that unit_file_quote() has written, or '\0' at its end. */
+/* Decodes and returns the next character of a text that unit_file_quote() has escaped, and advances `*at`. Returns '\0'
+ * at the end. */
 static char unquoted_next(const char **at)
 {
 	unsigned byte;
@@ -25,7 +26,8 @@ static char unquoted_next(const char **at)
 	return *(*at)++;
 }
 
-/* Below the quoting of the unit file, a backslash protects the next character from the splitting of $OPTIONS. */
+/* Extracts the mount options from the text of a drop-in file. It undoes two layers of escaping: that of the unit file,
+ * and the backslashes that keep systemd from splitting $OPTIONS into words. */
 static void options_read(char options[LAUNCH_OPTIONS], const char *drop_in)
 {
 	const char *at = strstr(drop_in, "\n" DROP_IN_OPTIONS);

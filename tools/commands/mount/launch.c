@@ -19,7 +19,8 @@
 #include "client/setup/remount.h"
 #include "client/setup/setup.h"
 
-#define NOT_NOTED 3 /* see --options in loktfs(8) */
+/* The exit code of `loktfs --options` if it has used no saved options. See loktfs(8). */
+#define NOT_NOTED 3
 
 void launch_look(struct launch *launch, const char *path)
 {
@@ -41,7 +42,8 @@ void launch_look(struct launch *launch, const char *path)
 		launch->state = launch->err ? POINT_FAILING : POINT_SERVING;
 }
 
-/* Reads the server's command line. Returns its pid and writes its option state=, or returns 0. */
+/* Returns the pid of the server of the mount at `point`, or 0 if /proc does not show that server. If its command line
+ * has --state=DIR, writes "state=DIR" to `state`. */
 static pid_t server_find(const char *point, char state[PATH_MAX + 8])
 {
 	struct mount mount;
@@ -83,7 +85,8 @@ bool options_have(const char *list, const char *word, size_t len)
 	return false;
 }
 
-/* Asks loktfs for the options of a mount at `point`, given these two lists. Returns its exit code. */
+/* Runs `loktfs --options` to get the options for a mount at `point`, and returns its exit code. `state` and `more` are
+ * each passed with -o; `more` may be NULL. */
 static int options_ask(
 	char out[LAUNCH_OPTIONS], const char *point, const char *state, const char *more)
 {
@@ -98,7 +101,8 @@ static int code_of(int asked)
 							  : CODE_ERROR;
 }
 
-/* Checks that a mount which serves has the wanted options. */
+/* Reads the options of a running mount into launch::options, and checks that they include those of -o. Returns an exit
+ * code. */
 static int serving_prepare(struct launch *launch)
 {
 	char state[PATH_MAX + 8] = "", wanted[LAUNCH_OPTIONS] = "", word[WORD_QUOTED];
@@ -125,8 +129,9 @@ static int serving_prepare(struct launch *launch)
 	return code;
 }
 
-/* Options that come from no note get the defaults of lokt mount. A dead mount shows whether it served all users. A later fsname=
- * overrides an earlier one, so none is added beside the user's. */
+/* Adds the default of `lokt mount` to options that were not saved by an earlier mount: allow_other for root, or the
+ * fsname= of a private mount for other users. Without -o, a dead mount's own allow_other decides instead. No fsname= is
+ * added if there is one already, since the later would override it. */
 static void defaults_add(struct launch *launch)
 {
 	const bool for_all = launch->state == POINT_DEAD && !launch->wanted ? launch->allow_other
@@ -139,7 +144,8 @@ static void defaults_add(struct launch *launch)
 		text_append(launch->options, sizeof(launch->options), ",%s", more);
 }
 
-/* Returns true if the state directory of these options has the file `name`. For "" it only has to exist. */
+/* Returns true if the state directory in `options`, which begin with "state=", contains the file `name`. If `name` is
+ * "", the directory only has to exist. */
 static bool state_has(const char *options, const char *name)
 {
 	const char *state = options + strlen("state=");
@@ -158,7 +164,7 @@ static bool folder_has_files(const char *path)
 		count++;
 	if (dir)
 		closedir(dir);
-	return count > 2; /* beside . and .. */
+	return count > 2; /* more than . and .. */
 }
 
 const char *launch_flags_text(const struct launch *launch)
@@ -169,7 +175,8 @@ const char *launch_flags_text(const struct launch *launch)
 		launch->boot ? " --boot" : "");
 }
 
-/* Returns false after a message if a new lock service there is surely a mistake. `had` are the options without the wanted ones. */
+/* Returns false, after a message, if the mount would start a new lock service that is surely a mistake: it would
+ * replace a dead mount, or hide the files in a folder. `had` are the options that apply without -o. */
 static bool novelty_check(const struct launch *launch, const char *had)
 {
 	char word[WORD_QUOTED];
@@ -189,7 +196,8 @@ static bool novelty_check(const struct launch *launch, const char *had)
 	return false;
 }
 
-/* Says which earlier options the new mount lacks. */
+/* Warns about the earlier options `had` that the new mount changes or leaves out. If `noted` is false, the earlier
+ * mount saved no options; it then warns if an older loktfs has used the state directory. */
 static void losses_say(const struct launch *launch, const char *had, bool noted)
 {
 	char lost[LAUNCH_OPTIONS] = "";
@@ -213,8 +221,9 @@ static void search_allow(const char *folder)
 		chmod(folder, st.st_mode | S_IXGRP | S_IXOTH);
 }
 
-/* fusermount3 searches the mount point and its parent as root, which has only the rights of others on NFS with root_squash.
- * Earlier versions made the default folders with mode 0700. */
+/* Creates the mount point. Returns 0, or an errno after a message. Others get search permission, because fusermount3
+ * looks up the mount point as root, which counts as "others" on NFS with root_squash. The default folders get it even
+ * if they exist, since earlier versions created them with mode 0700. */
 static int point_make(const struct launch *launch)
 {
 	const char *point = launch->point;
@@ -233,7 +242,9 @@ static int point_make(const struct launch *launch)
 	return err;
 }
 
-/* The note of the state directory lies below the mount, so a dead one goes first, unless the wanted options are wrong. */
+/* A dead mount is detached before the options are settled, because it hides the marker in the mount point that names
+ * the state directory. The options of -o are checked first, so that a mistake in them leaves the dead mount in
+ * place. */
 int launch_prepare(struct launch *launch)
 {
 	char had[LAUNCH_OPTIONS];

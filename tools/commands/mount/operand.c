@@ -10,7 +10,8 @@
 #include "base/system.h"
 #include "launch.h"
 
-/* Returns true, after the message of loktfs, if `word` continues the first `len` bytes of the options. */
+/* Returns true if loktfs judges that `word` is a stray part of the options, as when a space was typed instead of a
+ * comma. loktfs then prints the error. The first `len` bytes of `options` came before `word` on the command line. */
 static bool continues(const char *options, int len, const char *word)
 {
 	static char before[LAUNCH_OPTIONS], unused[LAUNCH_OPTIONS];

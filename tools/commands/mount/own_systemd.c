@@ -16,9 +16,10 @@
 #include "ctrl_c.h"
 #include "unit_progress.h"
 
-#define START_MS 30000 /* for the user's systemd */
+#define START_MS 30000 /* how long to wait for the user's systemd to start */
 
-/* Without a name, loginctl means the user of the login session, which su does not change. */
+/* The user is named explicitly, because loginctl would otherwise take the user of the login session, which su does not
+ * change. */
 bool own_systemd_linger(void)
 {
 	if (own_systemd_lingers())
@@ -32,7 +33,7 @@ bool own_systemd_linger(void)
 	return on;
 }
 
-/* systemctl finds the private socket of the user's systemd by this variable, and then needs no bus. */
+/* Sets XDG_RUNTIME_DIR, so that systemctl finds the private socket of the user's systemd and needs no D-Bus. */
 static void runtime_export(void)
 {
 	char runtime[PATH_MAX];
@@ -53,7 +54,8 @@ bool own_systemd_is_starting(const char *unit)
 	return unit_is_starting(true, unit);
 }
 
-/* It does not wait for user@.service to be active, which may itself wait for the mount. */
+/* This waits for the private socket of the user's systemd. It must not wait for user@.service to become active, since
+ * that may itself be waiting for the mount. */
 bool own_systemd_await(void)
 {
 	const int64_t end_ms = monotonic_ms() + START_MS;
@@ -71,7 +73,8 @@ bool own_systemd_await(void)
 	return true;
 }
 
-/* Creates the mount point in the runtime directory. Its parent is read-only, since a reboot would lose any file in it. */
+/* Creates the folder `target` in the runtime directory, and the mount point inside it. `target` is left read-only,
+ * since a reboot would lose any file that the user put there. */
 static bool target_fill(const char *target, const char *point)
 {
 	char path[PATH_MAX];

@@ -25,8 +25,9 @@
 #include "unit_file.h"
 #include "unit_progress.h"
 
-/* The daemon has no main process, since either of its two replaces the other. So systemd sees no failure if both are killed.
- * ExecStopPost fails if a dead mount is left, which restarts the unit. After an unmount it succeeds. */
+/* The fixed part of the unit file. The unit has no main process, since each of the daemon's two processes replaces the
+ * other if it dies. So systemd sees no failure if both are killed. Instead, ExecStopPost runs DEAD_TEST, which fails if
+ * a dead mount is left, and that restarts the unit. */
 #define UNIT_HEAD                                                                                  \
 	"# Written by lokt mount, which replaces it. lokt unmount removes it.\n"                   \
 	"[Unit]\nDescription=Lokt lock service\nDocumentation=man:lokt(1)\n"                       \
@@ -40,16 +41,19 @@
 #define CGROUP "/proc/self/cgroup"
 
 struct own_unit {
-	char point[PATH_MAX]; /* as the user knows it, so a move does not change the name */
+	/* The mount point as own_point_spell() writes it, so that moving the mount out of the home does not change the
+	 * unit's name. */
+	char point[PATH_MAX];
 	char name[UNIT_ROOM];
 	char path[PATH_MAX];
-	char link[PATH_MAX]; /* enables it */
+	char link[PATH_MAX]; /* the symbolic link that enables the unit */
 	char request[PATH_MAX];
 	char self[PATH_MAX]; /* this program */
 	bool was_starting;   /* systemd was already starting it, so a failure must not stop it */
 };
 
-/* Returns false if the mount point can have no unit. */
+/* Fills in the name and the paths of the user unit for `point`. Returns false if there can be no such unit, as when the
+ * user has no home or the name is too long. */
 static bool unit_locate(struct own_unit *unit, const char *point)
 {
 	const char *home = setup_home();
@@ -99,7 +103,8 @@ bool own_unit_is_caller(void)
 	return file_has(CGROUP, "/" OWN_PREFIX);
 }
 
-/* Starts the unit with a request, and prints the messages of loktfs. Returns an exit code, or -1 if loktfs has not run. */
+/* Writes the options to the request file, restarts the unit, and prints the messages of loktfs. Returns an exit code,
+ * or -1 if the attempt has failed without any such message. */
 static int unit_request(const struct own_unit *unit, const struct launch *launch)
 {
 	const int fd = open(unit->request, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
@@ -122,15 +127,17 @@ static int unit_request(const struct own_unit *unit, const struct launch *launch
 	return count > 0 ? CODE_ERROR : -1;
 }
 
-/* Returns true if the user's systemd has loaded a unit that is to start this mount. Another install's unit is left alone.
- * Its program may not know requests. */
+/* Writes the unit file if `replace` is true, and reloads the user's systemd. Returns true if the unit can now be used.
+ * Without `replace`, a unit that runs another installation of lokt is not used, since that program may not read the
+ * request file. */
 static bool unit_provide(struct own_unit *unit, bool replace)
 {
 	return (replace ? unit_write(unit) : file_has(unit->path, unit->self)) &&
 		own_systemd_do("daemon-reload", NULL);
 }
 
-/* Starts the mount through its unit, and restores the unit's file if that fails. Returns as unit_request() does. */
+/* Starts the mount through its unit, and restores the unit's file if that fails. Returns an exit code, or -1 if the
+ * caller should run loktfs directly. */
 static int unit_try(struct own_unit *unit, const struct launch *launch, bool boot)
 {
 	const bool enabled = access(unit->link, F_OK) == 0;

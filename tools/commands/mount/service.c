@@ -18,8 +18,8 @@
 #include "unit_file.h"
 #include "unit_progress.h"
 
-#define DROP_IN                                                                                    \
-	"lokt-mount.conf" /* sorts before the override.conf of systemctl edit, which so wins */
+/* This name sorts before the override.conf of `systemctl edit`, so an admin's edits take precedence. */
+#define DROP_IN "lokt-mount.conf"
 #define STOCK_END "state=%S/lokt/%i $OPTIONS %f"
 #define JOURNAL_TEXT 16384
 /* A stalled journald must not hold up the command. It makes new lines readable before it syncs them, so the wait for
@@ -35,7 +35,8 @@ struct unit_attempt {
 	bool was_starting; /* systemd was already trying to start the unit, so a failure must not stop it */
 };
 
-/* systemd replaces ${NAME} and $$ also in the text of %f, so the unit would mount somewhere else. */
+/* Returns true if `point` contains ${NAME} or $$. systemd expands these even in the path that it inserts for %f, so the
+ * unit would mount somewhere else. */
 static bool has_variable(const char *point)
 {
 	return fnmatch("*${*}*", point, 0) == 0 || strstr(point, "$$");
@@ -65,7 +66,8 @@ static bool units_reload(void)
 	return program_call(ARGV("systemctl", "daemon-reload"), NULL, 0, false) == 0;
 }
 
-/* The ExecStart= of the installed unit gives none of the admin's options. An earlier release had it without bg. */
+/* Returns true if this line of a unit file may set mount options. The ExecStart= line that Lokt installs does not
+ * count, nor does that of an earlier release, which lacked bg. */
 static bool line_gives_options(const char *line)
 {
 	if (strstr(line, "/loktfs -o allow_other,bg," STOCK_END) ||
@@ -104,7 +106,8 @@ static void drop_in_path(char path[PATH_MAX], const char *point)
 	snprintf(path, PATH_MAX, "/etc/systemd/system/%s.d/" DROP_IN, unit);
 }
 
-/* Writes the options that the unit does not give itself, escaped for the splitting of $OPTIONS into words. */
+/* Writes to `extras` the mount options that the installed unit does not pass by itself. Whitespace, quotes and
+ * backslashes are escaped, because systemd splits $OPTIONS into words. */
 static void extras_find(const struct launch *launch, char extras[2 * LAUNCH_OPTIONS])
 {
 	char given[PATH_MAX] = "allow_other,bg,state=" SETUP_STATES, *to = extras;
@@ -183,7 +186,8 @@ static bool options_try(const struct launch *launch, const struct unit_attempt *
 	return done;
 }
 
-/* systemd creates the state directory before the daemon runs. Left behind, it would count as a system mount that is down. */
+/* Removes the unit's state directory if it is empty. systemd creates it before the daemon runs, and a leftover
+ * directory would make commands report a system mount that is down. */
 static void empty_state_remove(const char *point)
 {
 	char path[PATH_MAX] = SETUP_STATES;
@@ -192,7 +196,7 @@ static void empty_state_remove(const char *point)
 	rmdir(path);
 }
 
-/* Returns the words that tell what the unit does after a failed attempt. */
+/* Returns the part of the error message that says whether the unit keeps retrying after a failed attempt. */
 static const char *sequel_of(const struct unit_attempt *attempt)
 {
 	if (!attempt->chosen)
@@ -200,9 +204,9 @@ static const char *sequel_of(const struct unit_attempt *attempt)
 	return attempt->was_starting ? ", and keeps retrying with its earlier options" : "";
 }
 
-/* Prints from the unit's journal why it has not `started`, or else the daemon's warnings about earlier locks. If this command
- * has set the options, it leaves out the warning about a changed state directory, because the user either asked for that
- * change or has been warned already. */
+/* Reads the unit's journal. If the unit has not `started`, prints why; otherwise repeats the daemon's warnings about
+ * earlier locks. If this command has set the options, it leaves out the warning about a changed state directory,
+ * because the user either asked for that change or has been warned already. */
 static void journal_repeat(const struct unit_attempt *attempt, struct timespec since, bool started)
 {
 	char from[48], match[UNIT_ROOM + 16], said[JOURNAL_TEXT] = "", *rest = said;

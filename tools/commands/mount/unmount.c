@@ -34,9 +34,10 @@
 #include "own_unit.h"
 #include "service.h"
 
-#define SHOWN 10      /* locks, before "and N more" */
-#define FILES_MAX 200 /* of run/ are judged, which reads the end of the log for each */
-#define END_MS 30000  /* for the daemon to end */
+#define SHOWN 10 /* the most locks, files or processes that one list shows */
+/* The most files in run/ that are checked. Each check reads the end of the log. */
+#define FILES_MAX 200
+#define END_MS 30000 /* how long to wait for the daemon to end */
 
 /* Chooses the mount point if none is named. Returns an exit code, after a message unless it is CODE_OK. */
 static int point_choose(char point[PATH_MAX])
@@ -62,7 +63,8 @@ static int point_choose(char point[PATH_MAX])
 	return CODE_OK;
 }
 
-/* Returns true if a process of this host holds or waits. Freezes and leases need no daemon, but for that of guard --grace. */
+/* Returns true if a process on this host holds the lock or waits for it. A lease does not count, since it needs no
+ * running daemon, unless it belongs to `guard --grace`. */
 static bool is_in_use(const struct mount *mount, const cJSON *lock)
 {
 	json_each(claim, lock, "holders")
@@ -75,7 +77,7 @@ static bool is_in_use(const struct mount *mount, const cJSON *lock)
 	return false;
 }
 
-/* Prints the locks, or only those in use. Returns their number. */
+/* Lists the mount's locks, or only those that is_in_use() accepts if `in_use` is true. Returns their number. */
 static int locks_print(const struct mount *mount, const cJSON *status, bool in_use)
 {
 	int count = 0;
@@ -96,7 +98,8 @@ static int locks_print(const struct mount *mount, const cJSON *status, bool in_u
 	return count;
 }
 
-/* Prints the PID files and other lock files in run/ whose process runs. It could not remove them later. Returns their number. */
+/* Lists the PID files and other lock files in run/ whose process still runs, and returns their number. After an
+ * unmount, such a process could not remove its file. */
 static int files_print(const struct mount *mount)
 {
 	char run[PATH_MAX];
@@ -124,7 +127,7 @@ static int files_print(const struct mount *mount)
 	return count;
 }
 
-/* Returns the number of watched jobs that only this mount knows. Other hosts keep those of a cluster. */
+/* Returns the number of the mount's watched jobs. Returns 0 for a cluster, since the other hosts keep watching them. */
 static int watches_count(const struct mount *mount, const cJSON *status)
 {
 	cJSON *records =
@@ -140,8 +143,9 @@ static bool is_lock_of(const char *link, const void *locks)
 	return mounts_is_within(link, locks);
 }
 
-/* For a mount that cannot list its locks, as while a host loads: prints the processes that may hold one, and returns their
- * number. /proc does not show which mount a renewer uses. */
+/* Lists the processes that may hold one of the mount's locks, and returns their number. This is for a mount that cannot
+ * list its locks, as while a cluster host loads. Every lease renewer is included, since /proc does not show which mount
+ * it uses. */
 static int suspects_print(const struct mount *mount)
 {
 	char locks[PATH_MAX];
@@ -157,7 +161,8 @@ static int suspects_print(const struct mount *mount)
 	return count;
 }
 
-/* Takes away what would bring the mount back. Stopping the unit ends its daemon. Returns true if there was such a thing. */
+/* Keeps the mount from coming back: disables and stops its systemd unit, which ends the daemon, and forgets the saved
+ * mount point. A line in /etc/fstab stays. Returns true if a unit was enabled and is now disabled. */
 static bool boot_remove(const char *point)
 {
 	struct setup setup;
@@ -170,7 +175,9 @@ static bool boot_remove(const char *point)
 	return own_unit_remove(point);
 }
 
-/* A mount with open files, or with a shell in it, ends only with its daemon. Returns false after a message. */
+/* Ends the mount, and waits up to END_MS for its daemon to exit. A running server gets SIGTERM, since a mount with open
+ * files or with a shell in it ends only when its daemon does. Returns false, after a message, if it is still
+ * mounted. */
 static bool daemon_end(struct launch *launch, const cJSON *status, pid_t server)
 {
 	const pid_t supervisor =
@@ -186,7 +193,8 @@ static bool daemon_end(struct launch *launch, const cJSON *status, pid_t server)
 	while (server > 0 && (process_runs(server) || process_runs(supervisor)) &&
 		monotonic_ms() < end_ms)
 		sleep_ms(10);
-	/* The daemon could not unmount. A second try shows the reason here. */
+	/* If a dead mount remains, the daemon could not unmount it. Try again from here, so that the user sees the
+	 * reason. */
 	launch_look(launch, point);
 	if (server > 0 && launch->state == POINT_DEAD)
 		mount_detach(point);
@@ -200,7 +208,7 @@ static bool daemon_end(struct launch *launch, const cJSON *status, pid_t server)
  * mount point, since plain `lokt mount` could choose another one, which lacks them. */
 static void end_print(const char *point, int left, int watched)
 {
-	/* A pipe keeps the words that scripts know. */
+	/* Output to a pipe keeps the older wording, which scripts may match. */
 	const char *kept = output_width() > 0 ? "what is listed above is kept until it expires, and"
 					      : "what still lasts of this";
 	char known[PATH_MAX], word[WORD_QUOTED];
