@@ -138,7 +138,7 @@ static int watch_compare(const void *x, const void *y)
 	return strcmp(a->name, b->name);
 }
 
-/* A '*' sorts before each byte of a name, so the falling order has the longer prefix first. */
+/* Prefixes are compared in reverse. A '*' sorts before every character of a name, so that puts "ab*" before "a*". */
 int pattern_compare(const char *a, const char *b)
 {
 	if (pattern_is_prefix(a) != pattern_is_prefix(b))
@@ -180,7 +180,8 @@ struct watch *archive_find_watch(const struct archive *archive, const struct wat
 		job, archive->watches.at, archive->watches.count, sizeof(*job), watch_compare);
 }
 
-/* A tool may have rewritten the time in any form of RFC 3339. One without a zone would depend on the machine. */
+/* Any form of RFC 3339 is accepted, since a tool may have rewritten the export. A time without a zone is refused,
+ * because its meaning would depend on the machine. */
 int64_t json_time(const cJSON *object, const char *key)
 {
 	const char *text = json_text(object, key);
@@ -193,7 +194,8 @@ int64_t json_time(const cJSON *object, const char *key)
 		: -1;
 }
 
-/* A value on its way into the hash, as `jq -jcS .` prints it. */
+/* The state for hashing a JSON value in the form that `jq -jcS .` prints. `text` buffers the part that is not hashed
+ * yet. */
 struct json_hasher {
 	SHA256_CTX hash;
 	struct text text;

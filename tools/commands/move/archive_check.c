@@ -5,7 +5,8 @@
 #include "base/output.h"
 #include "tree.h"
 
-/* Returns why a file does not fit to the others, or NULL. No path may lead through a link. */
+/* Returns why a file is inconsistent with the export's other files, or NULL. Its parent must be a folder of the export,
+ * so that no path leads through a symbolic link. */
 static const char *file_misfit(const struct archive *archive, const struct file *file)
 {
 	const struct file *other;

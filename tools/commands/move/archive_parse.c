@@ -8,7 +8,8 @@
 #include "core/base/duration.h"
 
 #define CHUNK 65536
-#define VALUES_MAX (16 * ARCHIVE_ITEMS) /* each costs the parser a hundred bytes */
+/* The most JSON values in an export. Each takes about a hundred bytes of the parser's memory. */
+#define VALUES_MAX (16 * ARCHIVE_ITEMS)
 #define DEPTH_MAX (CJSON_NESTING_LIMIT - 1)
 
 bool foreign_refuse(const char *name)
@@ -19,7 +20,7 @@ bool foreign_refuse(const char *name)
 	return false;
 }
 
-/* Returns false if these first bytes cannot begin an object. */
+/* Returns false if `text`, the start of the input, cannot be the start of a JSON object. */
 static bool may_be_object(const struct text *text)
 {
 	const char *at = text->data;
@@ -27,7 +28,8 @@ static bool may_be_object(const struct text *text)
 	return blanks_trim(&at, text->len) == 0 || *at == '{' || text->len < 3;
 }
 
-/* Reads all of the input, unless its start or its size rules it out. Returns false after a message. */
+/* Reads all of `fd` into `text`. Returns false, after a message, if the read fails, or if the input is empty, too large
+ * or does not begin like a JSON object. */
 static bool input_read(struct text *text, int fd, const char *name)
 {
 	struct stat st;
@@ -74,7 +76,7 @@ static bool input_is_bounded(const struct text *text, const char *name)
 	return depth <= DEPTH_MAX && values <= VALUES_MAX;
 }
 
-/* Returns NULL after a message. */
+/* Parses `text` as JSON. Returns NULL after a message. */
 static cJSON *input_parse(const struct text *text, const char *name)
 {
 	const char *end = text->data;
@@ -82,7 +84,8 @@ static cJSON *input_parse(const struct text *text, const char *name)
 
 	if (!input_is_bounded(text, name))
 		return NULL;
-	/* cJSON reports a lack of memory as a fault of its input. */
+	/* cJSON would report a failed allocation as a syntax error, so give it an allocator that ends the program
+	 * instead. */
 	cJSON_InitHooks(&(cJSON_Hooks){memory_get, free});
 	json = cJSON_ParseWithOpts(text->data, &end, true);
 	if (json && end == text->data + text->len)

@@ -5,8 +5,9 @@
 #include "archive.h"
 #include "core/base/word.h"
 
-/* Writes a member that may have any bytes. Percent-encoding leaves valid UTF-8, which every reader of JSON keeps.
- * It is narrow, since version 0.2.0 would compute another checksum of the other letters. */
+/* Writes a JSON string member whose value may contain any bytes. Unsafe bytes are percent-encoded, so the result is
+ * valid UTF-8 that any JSON tool preserves. U+2000 to U+207F are encoded too, since version 0.2.0 would otherwise
+ * compute a different checksum. */
 static void bytes_write(struct text *text, const char *key, const char *bytes)
 {
 	text_key(text, key);
@@ -138,7 +139,7 @@ void watch_write(const struct watch *watch, struct text *text)
 	watch_trouble_write(&watch->trouble, text);
 }
 
-/* Without a watch there is no such member, as in the earlier versions. */
+/* Writes the member "watches". It is left out if there are none, as in the earlier versions of the format. */
 static void watches_write(const struct archive *archive, struct text *text)
 {
 	if (!archive->watches.count)

@@ -12,26 +12,28 @@
 #include "transfer_mount.h"
 #include "tree.h"
 
-#define TOLD_MAX 20  /* conflicts that are named */
-#define TAKE_RULES 3 /* the first version of a cluster's rules that has take */
+#define TOLD_MAX 20 /* the most conflicts that are printed */
+/* The first version of the cluster's protocol in which a lease can take several slots. */
+#define TAKE_RULES 3
 
-/* A holder at one name, in the mount or in the import. A holder of several numbered slots has a seat for each. */
+/* One holder of one lock name, either in the mount or in the import. A holder of several numbered slots has a seat for
+ * each slot. A lock that has only waiters gets a seat too. */
 struct seat {
 	char name[NAME_MAX_LEN + 1];
-	struct term *term; /* NULL: it is in the mount */
+	struct term *term; /* the imported lease, or NULL for a seat from the mount */
 	const char *owner;
 	bool lease, shared;
-	bool waited_for; /* an import never overtakes a waiter */
-	bool further;    /* it is not the first seat of its holder */
+	bool waited_for; /* the lock has a waiter, whom an import must not overtake */
+	bool further;    /* this is not its holder's first seat on this name */
 	int64_t uid, slots, take, since_ms;
-	int64_t slot; /* -1: it has no number */
+	int64_t slot; /* the slot's number, or -1 if it has none */
 };
 
 struct seats {
 	ARRAY(struct seat);
 };
 
-/* Adds a seat for each of `count` numbers, or one without a number. */
+/* Adds a copy of `seat` for each of the `count` slot numbers, or a single seat without a number if `count` is 0. */
 static void seat_add(struct seats *seats, const char *name, const uint32_t *numbers, size_t count,
 	struct seat seat)
 {
@@ -107,7 +109,8 @@ static int slot_compare(const void *x, const void *y)
 	return order ? order : number_compare(a->slot, b->slot);
 }
 
-/* Counts a conflict between two seats, of which one or both are imported. */
+/* Counts a conflict between two seats in `*found`, and prints it unless TOLD_MAX have been printed. At least one of the
+ * seats must be imported. */
 static void clash_tell(const struct seat *a, const struct seat *b, size_t *found)
 {
 	const struct seat *lease = a->term ? a : b, *other = a->term ? b : a;
@@ -121,7 +124,9 @@ static void clash_tell(const struct seat *a, const struct seat *b, size_t *found
 			other->owner);
 }
 
-/* A label has at most one lease on a name. One that was granted at the same moment is the same lease. */
+/* Finds the imported leases whose user and label already have a lease on the same name, and marks them as present. That
+ * is a conflict, unless the other lease is in the mount and was granted at the same time, which makes it the same
+ * lease. */
 static void labels_check(struct seats *seats, size_t *found)
 {
 	qsort(seats->at, seats->count, sizeof(struct seat), label_compare);
@@ -142,7 +147,8 @@ static bool seats_agree(const struct seat *a, const struct seat *b)
 		(a->slots > 1 ? a->slot < 0 || a->slot != b->slot : a->shared && b->shared);
 }
 
-/* Seats that each agree with their neighbours all agree. A lease that clashes at several slots of a name is named once. */
+/* Reports the imported leases that cannot share their lock with another seat. With the seats sorted by name and slot,
+ * it is enough to compare neighbours. A lease that conflicts at several slots of a name is reported once. */
 static void modes_check(struct seats *seats, size_t *found)
 {
 	const struct seat *a = NULL, *told = NULL;
@@ -164,7 +170,8 @@ static void modes_check(struct seats *seats, size_t *found)
 	}
 }
 
-/* Adds up the slots of each pool, since some holders have no numbers that could clash. The seats are sorted by name. */
+/* Reports each pool that the import would overfill. modes_check() can miss that, since some holders have no slot
+ * numbers. The seats must be sorted by name. */
 static void pools_check(const struct seats *seats, size_t *found)
 {
 	const struct seat *const end = seats->at + seats->count;
@@ -217,7 +224,8 @@ static bool transfer_mount_has_freeze(
 	return mount_path(&transfer->mount, "freezes", file, path) == 0 && access(path, F_OK) == 0;
 }
 
-/* A name has one cooldown, so the mount's stays. */
+/* Marks an imported cooldown as present if the mount has a cooldown on one of its names, and as skipped if that is a
+ * different cooldown. A name can have only one, and the mount's own is kept. */
 static void cooldown_check(const struct transfer_mount *transfer, struct term *term)
 {
 	const char *names = term->names;
@@ -262,7 +270,8 @@ static void watches_mark(const struct transfer_mount *transfer, struct archive *
 	archive_finish(&has);
 }
 
-/* Returns how the file in the mount differs from that of the import, or NULL. Times do not count. */
+/* Returns a phrase that says how `there`, the file in the mount, differs from the imported `file`, or NULL if they
+ * match. Their times are ignored. */
 static const char *file_difference(int root, const struct file *file, const struct file *there)
 {
 	const mode_t mode = there->stat.st_mode & 07777;
@@ -293,7 +302,8 @@ static bool may_own(const struct file *file)
 			(file->stat.st_gid == getegid() || group_member(file->stat.st_gid)));
 }
 
-/* Returns why a file cannot be imported, or NULL. ENOTDIR is the conflict of a folder above it. */
+/* Returns why a file cannot be imported, or NULL, and sets file::present. ENOTDIR is ignored here, because it is
+ * reported as a conflict of the folder above. */
 static const char *file_conflict(int root, struct file *file)
 {
 	struct file there = {.path = file->path};
@@ -325,7 +335,8 @@ static bool takes_check(const struct transfer_mount *transfer, const struct arch
 	return false;
 }
 
-/* Returns false after a message if the import has a watch or a declaration, and the mount keeps none. */
+/* Returns false, after a message, if the import has a watch or a declaration, and the mount is too old to support
+ * them. */
 static bool watches_check(const struct transfer_mount *transfer, const struct archive *archive)
 {
 	if (archive->watches.count + archive->declarations.count == 0 ||
@@ -340,8 +351,8 @@ static bool watches_check(const struct transfer_mount *transfer, const struct ar
 	return false;
 }
 
-/* Returns false after a message if a freeze has a label or a prefix, and the mount knows neither. An older daemon would
- * take a labelled freeze for a plain one. */
+/* Returns false, after a message, if an imported freeze has a label or is on a prefix, and the mount is too old for
+ * that. An older daemon would take a labelled freeze for a plain one. */
 static bool freezes_check(const struct transfer_mount *transfer, const struct archive *archive)
 {
 	const struct term *term = archive_find_new_freeze(archive);

@@ -18,7 +18,8 @@ bool transfer_mount_declarations(const struct transfer_mount *transfer, struct a
 	return true;
 }
 
-/* Returns true if a new declaration would give another size to a lock that is held. */
+/* Returns true if importing the declaration `file` would change the number of slots of `lock` while that lock is
+ * held. */
 static bool lock_is_resized(
 	const cJSON *lock, const struct archive *archive, const struct declared_file *file)
 {
@@ -53,7 +54,8 @@ const char *declaration_conflict(const struct transfer_mount *transfer,
 	return NULL;
 }
 
-/* In their order no declaration governs a name only for a moment. */
+/* The declarations are created in sorted order, the most specific first. So a broader one never applies briefly to a
+ * name that has its own. */
 bool declarations_put(const struct transfer_mount *transfer, const struct archive *archive)
 {
 	array_each(file, &archive->declarations) {

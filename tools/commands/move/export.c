@@ -13,7 +13,7 @@
 #include "transfer_mount.h"
 #include "tree.h"
 
-#define SUM_ROOM 80 /* bytes of the last member */
+#define SUM_ROOM 80 /* the bytes reserved for the last member, "sha256" */
 
 static int inode_compare(const void *x, const void *y)
 {
@@ -24,7 +24,8 @@ static int inode_compare(const void *x, const void *y)
 	return strcmp(a->path, b->path);
 }
 
-/* Turns all names of a file but the first into hard links, and sorts the archive. */
+/* Finds the files that share an inode, and turns all but the first into hard links to that first file. Then sorts the
+ * archive. */
 static void links_find(struct archive *archive)
 {
 	const struct file *first = archive->files.at;
@@ -46,7 +47,8 @@ static void links_find(struct archive *archive)
 	archive_sort(archive);
 }
 
-/* The status comes last, so that the next token is above every token in a file. Returns false after a message. */
+/* Reads the mount's state into the archive. The status is read after the files, so that the exported next token is
+ * above any token stored in a file. Returns false after a message. */
 static bool archive_fill(struct transfer_mount *transfer, struct archive *archive)
 {
 	if (!tree_list(transfer->files, archive, true) || !transfer_mount_read(transfer) ||
@@ -60,7 +62,7 @@ static bool archive_fill(struct transfer_mount *transfer, struct archive *archiv
 	return true;
 }
 
-/* Writes the JSON with its checksum. Returns false after a message. */
+/* Writes the archive to `text` as JSON, and adds the checksum. Returns false after a message. */
 static bool archive_seal(const struct archive *archive, struct text *text)
 {
 	char sum[65];
@@ -87,7 +89,8 @@ static bool archive_seal(const struct archive *archive, struct text *text)
 	return true;
 }
 
-/* The export has the private files of all users, and may soon be the only copy. */
+/* Writes the export to standard output, and returns an exit code. An empty output file is first made private, since the
+ * export contains all users' private files. A file is also synced, since it may soon be the only copy. */
 static int text_print(const struct text *text)
 {
 	struct stat st;

@@ -17,11 +17,13 @@
 #include "transfer_mount.h"
 #include "tree.h"
 
-/* The source may grant more tokens after the export. A restore of its etcd skips up to two thirds of the margin. */
+/* How far an import raises the next token beyond the export's. The exported mount may grant more tokens after the
+ * export, and a restore of its etcd skips up to two thirds of this margin. */
 #define TOKEN_MARGIN 3000000000000
 #define TOKENS_PER_MS 1000 /* more than a mount can grant */
 
-/* The age of the export counts too, so that a later import of the same file jumps further than an earlier one. */
+/* Returns the next token that the mount should grant after the import. It grows with the export's age, so that a later
+ * import of the same file jumps further than an earlier one. */
 static int64_t token_after(const struct transfer_mount *transfer, const struct archive *archive)
 {
 	const int64_t age_ms = json_time(transfer->status, "now") - archive->exported_ms;
@@ -29,7 +31,8 @@ static int64_t token_after(const struct transfer_mount *transfer, const struct a
 	return archive->next_token + TOKEN_MARGIN + (age_ms > 0 ? age_ms * TOKENS_PER_MS : 0);
 }
 
-/* Gives the mount one object, and frees it. Returns false after a message about `what`. */
+/* Closes the JSON object in `line`, writes it to the mount's file "renew", and frees it. Returns false after a message,
+ * in which `what` names the item. */
 static bool line_send(const struct transfer_mount *transfer, struct text *line, const char *what)
 {
 	char *why;
@@ -88,7 +91,7 @@ static bool term_send(const struct transfer_mount *transfer, const struct term *
 	return line_send(transfer, &line, what);
 }
 
-/* Warns if the mount has given a lease another token. */
+/* Warns if the mount has given an imported lease a different token from the one in the export. */
 static void token_check(const struct transfer_mount *transfer, const struct term *term)
 {
 	const char *names = term->names;
@@ -121,7 +124,8 @@ static bool terms_send(const struct transfer_mount *transfer, const struct archi
 	return true;
 }
 
-/* The mount keeps the time of a watch that it has already, and takes only its trouble. */
+/* Sends watches to the mount. If the mount already has a watch, it keeps its own --overdue-after and takes only the
+ * job's failed or overdue state, so the watch is sent only if there is such a state. Returns false after a message. */
 static bool watches_send(
 	const struct transfer_mount *transfer, const struct watch *watches, size_t count)
 {
@@ -151,7 +155,8 @@ static void watch_report(const struct watch *watch)
 	say("the watch %s of %s is left out: the mount has one of its own", watch->name, user);
 }
 
-/* Rules without acknowledgements also take a watch without its trouble. */
+/* Warns if the failed or overdue state of jobs was not imported. A mount that is too old for `lokt jobs --ack` accepts
+ * a watch, but drops that state. */
 static void trouble_report(const struct transfer_mount *transfer, const struct archive *archive)
 {
 	size_t count = archive->declared_watches.count;

@@ -12,12 +12,13 @@
 
 /* An amount that counts towards a limit. */
 struct charge {
-	const char *limit; /* the mount's option */
+	const char *limit; /* the name of the mount option, such as "max_files" */
 	int64_t uid;
-	uint64_t inode; /* of a file that the mount has, so that its contents count once; else 0 */
+	/* For a file that the mount has, its inode, so that the contents of hard links count once. Otherwise 0. */
+	uint64_t inode;
 	uint64_t amount;
 	bool imported;
-	bool beyond_total; /* only the limit of its user binds it */
+	bool beyond_total; /* counts towards its user's limit, but not the total for all users */
 };
 
 struct charge_list {
@@ -45,7 +46,8 @@ static void terms_charge(struct charge_list *charges, const struct archive *arch
 	}
 }
 
-/* Only watches count, since any other record of a job makes room for one. */
+/* Charges the archive's watches to max_jobs. Unwatched job records are not counted, since the mount drops them to make
+ * room for a watch. */
 static void watches_charge(
 	struct charge_list *charges, const struct archive *archive, bool imported)
 {
@@ -59,7 +61,7 @@ static void watches_charge(
 	}
 }
 
-/* Returns the user that a name counts for. For a hard link that is the owner of its target. */
+/* Returns the uid to which a file is charged. For a hard link, that is the owner of its target. */
 static int64_t owner_of(const struct archive *archive, const struct file *file)
 {
 	const struct file *target =
@@ -68,7 +70,8 @@ static int64_t owner_of(const struct archive *archive, const struct file *file)
 	return (target ? target : file)->stat.st_uid;
 }
 
-/* A file belongs to the importer for a moment, and so does the target of a symbolic link. */
+/* Charges the archive's files to max_files and max_space. The importer owns each new file until it is handed to its
+ * user, so the importer also needs room for one such file, and for the longest target of such a symbolic link. */
 static void files_charge(struct charge_list *charges, const struct archive *archive, bool imported)
 {
 	uint64_t lent_files = 0, lent_kib = 0;
@@ -119,7 +122,7 @@ static void transfer_mount_charge(
 		claims_charge(charges, transfer_mount_member(lock, "waiters"));
 	}
 	json_each(job, transfer->jobs, "jobs")
-		if (json_true(job, "declared")) /* it counts for no user */
+		if (json_true(job, "declared")) /* a declared job counts for no user */
 			charge(charges, (struct charge){.uid = UINT32_MAX}, "max_jobs", 1);
 	transfer_mount_terms(transfer, &has);
 	transfer_mount_watches(transfer, &has);
@@ -145,7 +148,8 @@ static int charge_compare(const void *x, const void *y)
 	return (a->inode > b->inode) - (a->inode < b->inode);
 }
 
-/* Returns false after a message if a sum grows beyond its limit. The uid -1 stands for all users. */
+/* Returns false, after a message, if the import adds to `sum` and the result exceeds its limit. The uid -1 stands for
+ * all users together. */
 static bool sum_check(const cJSON *settings, const struct charge *sum)
 {
 	const char *limits = json_text(settings, sum->limit), *total = strchr(limits, '/');
@@ -164,7 +168,8 @@ static bool sum_check(const cJSON *settings, const struct charge *sum)
 	return false;
 }
 
-/* Checks the sums of a sorted list of charges: of each user, or of all together. */
+/* Adds up the sorted charges for each limit, per user if `each` is true, and otherwise for all users together. Returns
+ * false, after a message, if the import would exceed a limit. */
 static bool charge_list_check(const struct charge_list *charges, const cJSON *settings, bool each)
 {
 	for (size_t i = 0; i < charges->count;) {

@@ -25,7 +25,8 @@ static int transfer_mount_file(const struct transfer_mount *transfer, const char
 	return mount_path(&transfer->mount, "", name, path) ? -1 : open(path, flags | O_CLOEXEC);
 }
 
-/* An old daemon does not understand the empty object. */
+/* Explains `err`, the error from transfer_mount_open(), and returns the exit code. That function tests the caller's
+ * rights by writing "{}" to the file "renew", which an old daemon rejects with EINVAL. */
 static int rights_check(const struct transfer_mount *transfer, int err)
 {
 	cJSON *cluster = err == EIO ? cluster_read(&transfer->mount) : NULL;
@@ -75,7 +76,8 @@ void transfer_mount_close(struct transfer_mount *transfer)
 	cJSON_Delete(transfer->jobs);
 }
 
-/* Returns false after a message if the mount may have watches that it does not show. */
+/* Reads jobs.json into transfer_mount::jobs. Returns false, after a message, if the file cannot be read or the host is
+ * still loading. A missing file is no error, since an old daemon has none. */
 static bool jobs_read(struct transfer_mount *transfer)
 {
 	cJSON_Delete(transfer->jobs);
@@ -111,7 +113,8 @@ const cJSON *transfer_mount_member(const cJSON *object, const char *key)
 	return cJSON_GetObjectItemCaseSensitive(object, key);
 }
 
-/* A lease or a cooldown at one of its names. The status shows a group at each. */
+/* A lease or a cooldown as the status lists it under one lock name. If it is on a group of locks, it has a part for
+ * each name. */
 struct part {
 	enum term_kind kind;
 	const cJSON *json;
@@ -127,7 +130,8 @@ static void part_add(struct parts *parts, enum term_kind kind, const cJSON *json
 	array_push(parts, (struct part){kind, json, json_text(lock, "name")});
 }
 
-/* Returns 0 for two parts of one grant. Cooldowns from two mounts may have the same token. */
+/* Orders parts by their grant, and returns 0 if both belong to the same lease or cooldown. The start time is compared
+ * too, since a cooldown imported from another mount may have the same token. */
 static int grant_compare(const struct part *a, const struct part *b)
 {
 	const int64_t x = json_int(a->json, "token", 0), y = json_int(b->json, "token", 0);
@@ -166,7 +170,8 @@ static struct term *term_add(struct archive *archive, enum term_kind kind, const
 	term->until_ms = json_time(json, "expires_at");
 	for (size_t i = 0; i < RUN_KEYS; i++)
 		term->run[i] = json_int(json, run_keys[i].key, -1);
-	if (cJSON_HasObjectItem(json, "running")) /* it may yet succeed here: leave out "attempt" */
+	/* If the run is still going, it may yet succeed on this mount, so leave out "attempt". */
+	if (cJSON_HasObjectItem(json, "running"))
 		term->run[0] = -1;
 	return term;
 }
@@ -212,8 +217,8 @@ void transfer_mount_terms(const struct transfer_mount *transfer, struct archive 
 	free(parts.at);
 }
 
-/* Reads what a job's record says of its trouble. A failure has the time of the last run. A record that was itself imported has no
- * runs, so its failure gets the present time. */
+/* Returns what a job's record says about failures and being overdue. A failure is dated at the end of the last run. A
+ * record that was itself imported has no runs, so its failure gets the present time. */
 static struct watch_trouble watch_trouble_of(
 	const struct transfer_mount *transfer, const cJSON *job)
 {
