@@ -48,7 +48,8 @@ static bool id_take(struct http_request *request, const char *what, char id[ITEM
 	return false;
 }
 
-/* Adds the versions of If-Match to a line. Weak tags and foreign tags match no version. */
+/* Adds the version numbers in the If-Match header to `line`, the log line of the change. Weak ETags, and ETags that are
+ * not version numbers, match no version. */
 static bool condition_take(struct http_request *request, const char *what, cJSON *line)
 {
 	const char *header = http_header(request, "If-Match");
@@ -78,7 +79,8 @@ static bool condition_take(struct http_request *request, const char *what, cJSON
 	return true;
 }
 
-/* Adds the fields of the body to a line. `id` is NULL for a new item. */
+/* Validates the item fields in the request's body, and adds them to the log line `line`. `id` is NULL for a new
+ * item. */
 static bool fields_take(struct http_request *request, const char *what, cJSON *line, const char *id)
 {
 	struct field_error field_error = {0};
@@ -107,12 +109,12 @@ static cJSON *line_new(const char *op)
 	return line;
 }
 
-/* A request that waits for its commit. */
+/* An HTTP request whose reply is deferred until its change has been committed. */
 struct waiting {
-	struct pending pending; /* first */
+	struct pending pending; /* must be first; committed() casts it to struct waiting */
 	struct http_request *request;
 	const char *what;
-	unsigned status; /* of a success */
+	unsigned status; /* the HTTP status to send on success */
 };
 
 static void committed(struct pending *pending)
@@ -140,7 +142,8 @@ static void committed(struct pending *pending)
 	http_finish(request);
 }
 
-/* Queues a line about item `id`. The reply has `status` if it succeeds. */
+/* Queues `line`, a change to item `id`, for the database log. committed() later sends the reply, which has the HTTP
+ * status `status` if the change succeeds. */
 static void commit(struct http_request *request, const char *what, cJSON *line, const char *id,
 	unsigned status)
 {

@@ -19,7 +19,8 @@ struct index_entry {
 	const char *status;
 };
 
-/* Each bitmap has one bit for each entry. */
+/* A group of SLOTS index entries. Each bitmap has one bit for each entry. A row marks the entries that have a trigram,
+ * name or status whose hash selects that row. */
 struct index_block {
 	uint64_t used, changed, rows[ROWS];
 	struct index_entry entries[SLOTS];
@@ -105,7 +106,8 @@ static uint64_t block_candidates(const struct index_block *block, const struct q
 	return bits;
 }
 
-/* Only a word of 8 characters matches an id, since "1" or "bad" occur in many ids by chance. */
+/* Returns true if `word` occurs in the entry's name, description or id. The id is searched only for words of 8 or more
+ * characters, since "1" or "bad" occur in many ids by chance. */
 static bool entry_has(const struct index_entry *entry, const wchar_t *word, size_t len)
 {
 	for (int i = 0; i < (len >= 8 ? TEXTS : ID); i++)

@@ -65,7 +65,8 @@ static int newest_first(const void *left, const void *right)
 	return order ? order : strcmp(a->id, b->id);
 }
 
-/* Adds a page of `found` to `list`. An item is replicated once all peers have read past its line. */
+/* Sorts `found`, newest first, and adds up to `limit` items from `offset` on to `list`. An item is marked as replicated
+ * if all other nodes have applied its latest change. */
 static void page_add(const struct web_options *options, cJSON *list, struct versions *found,
 	size_t offset, size_t limit)
 {

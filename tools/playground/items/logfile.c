@@ -15,8 +15,11 @@
 #define LINES ".jsonl"
 #define DRAFT ".draft"
 #define SEAL "\n{\"op\":\"seal\",\"next\":\"%s\",\"compacts\":%s}\n"
-#define SEAL_WEIGHT (64 * 1024) /* so that many short files are compacted too */
-#define FIRST_READ (16 * 1024)  /* the kernel pins every page of the buffer, so it is small */
+/* A seal that starts no compaction counts as this many bytes of the log's growth, so that a chain of many short files
+ * is compacted too. */
+#define SEAL_WEIGHT (64 * 1024)
+/* The size of the first read in logfile_read(). It is small because the kernel pins every page of the buffer. */
+#define FIRST_READ (16 * 1024)
 
 void logfile_init(struct logfile *log, const char *mount, const char *below)
 {
@@ -51,7 +54,7 @@ static int file_write(const char *path, int flags, const char *data, size_t len)
 	return err;
 }
 
-/* Returns 0 for the first file. */
+/* Returns the sequence number with which the name of a log file begins, or 0 for LOGFILE_FIRST. */
 static unsigned long number_of(const char *name)
 {
 	return strtoul(name, NULL, 16);
@@ -174,7 +177,8 @@ int logfile_seal(const struct logfile *log, const char *name, bool compacts)
 	return file_write(path_of(log, log->name, LINES, path), O_APPEND, line, strlen(line));
 }
 
-/* Removes the files with this ending that are before `name`, and its rivals. */
+/* Removes the files that end in `ending` and whose sequence number is at most that of `name`, except `name` itself.
+ * Another file has the same number if two nodes sealed the log at once. Returns 0 or an errno. */
 static int earlier_remove(const struct logfile *log, const char *name, const char *ending)
 {
 	DIR *folder = opendir(log->folder);
@@ -196,7 +200,8 @@ static int earlier_remove(const struct logfile *log, const char *name, const cha
 	return err;
 }
 
-/* Earlier drafts go first, so that a slow node cannot put an older snapshot in its place. */
+/* The drafts of earlier snapshots are removed before this draft is renamed, so that a slow node cannot rename an older
+ * snapshot over the new one. */
 int logfile_replace(const struct logfile *log, const char *name, struct text *snapshot)
 {
 	char from[PATH_MAX], to[PATH_MAX];

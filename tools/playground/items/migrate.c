@@ -43,7 +43,8 @@ static int entry_remove(const char *path, const struct stat *st, int type, struc
 	return remove(path) == 0 || errno == ENOENT ? 0 : -1;
 }
 
-/* A node that reads the old logs while they are removed finds the new one taken. */
+/* Another node may remove the old logs while this node reads them. That is harmless: the new log exists by then, and
+ * logfile_create() does not overwrite it. */
 int migrate(const struct logfile *log)
 {
 	struct text snapshots = {0};

@@ -82,7 +82,8 @@ const char *model_status(const char *text)
 	return *status;
 }
 
-/* Each check returns NULL if the value is valid, or else "why; what to do". */
+/* Each function named check_* returns NULL if the value is valid. Otherwise it returns the end of an error message, in
+ * the form "what is wrong; what to do". */
 
 static const char *check_nested(const cJSON *value, int depth)
 {
@@ -115,7 +116,8 @@ static const char *check_name(const char *text)
 	return utf8_length(text) > 200 ? "is too long; use at most 200 characters" : NULL;
 }
 
-/* Checks one member of a body and adds it to `fields`. */
+/* Validates one member of a request's body, and adds it to `fields` unless only the server sets it. Returns NULL, or
+ * the end of an error message. */
 static const char *field_take(cJSON *fields, const cJSON *member)
 {
 	const char *name = member->string, *text = cJSON_GetStringValue(member), *why = NULL;

@@ -31,7 +31,9 @@ static void change_tell(const struct change *change, bool replicated)
 	events_notice(json);
 }
 
-/* Tells of the changes after `seen` up to `seq`: of each if the table still has them all, else of their number. */
+/* Sends the stream's clients an event for each change numbered `seen` + 1 to `seq`. If `recent` no longer has all of
+ * those changes, sends one event with their count instead. The other nodes have applied the changes up to
+ * `everywhere`. */
 static void changes_tell(const struct change recent[TABLE_RECENT], long long seen, long long seq,
 	long long everywhere)
 {

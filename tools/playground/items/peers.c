@@ -9,7 +9,8 @@
 #include "memory.h"
 #include "playground/security/secrets.h"
 
-#define POSITION_WAIT_MS 250 /* a paused node delays each list by this much */
+/* How long to wait for the other nodes' positions. A paused node delays each listing of items by this much. */
+#define POSITION_WAIT_MS 250
 
 struct call {
 	CURL *curl;
@@ -82,7 +83,7 @@ static long long position_ask(const struct web_options *options)
 	return (long long)least;
 }
 
-/* A node that is only a little behind is asked again. */
+/* The nodes are asked again after growing pauses, because a node that is only a little behind soon catches up. */
 long long peers_position(const struct web_options *options, long long wanted)
 {
 	long long seq = position_ask(options);

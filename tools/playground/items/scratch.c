@@ -10,7 +10,7 @@
 #define UNIT sizeof(max_align_t)
 
 static max_align_t units[256];
-static _Thread_local size_t left; /* of the units */
+static _Thread_local size_t left; /* how many of `units` this thread may still allocate */
 
 static void *scratch_allocate(size_t size)
 {

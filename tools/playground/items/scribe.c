@@ -18,8 +18,8 @@
 #include "playground/nodes/view.h"
 #include "playground/web/thread.h"
 
-#define ROUND_US 5000   /* the longest wait for more nodes */
-#define SHUN_US 2000000 /* a scribe that has failed is not asked for so long */
+#define ROUND_US 5000   /* the longest wait for the lines of more nodes */
+#define SHUN_US 2000000 /* after a failure, this node asks no scribe for this long */
 
 struct round {
 	int count;
@@ -81,7 +81,9 @@ static void round_add(struct round *round)
 	round->len += (size_t)len - ITEM_ID_SIZE;
 }
 
-/* A round waits for as many nodes as the last one had, for a microsecond for each of its bytes. */
+/* Runs the scribe thread. Each round collects lines from the nodes, and appends them with one write. A round waits for
+ * as many senders as the previous round had, plus one if a datagram arrived during that round's write. It waits at most
+ * a microsecond for each byte of the previous round, up to ROUND_US. */
 static void *scribe_main(void *unused)
 {
 	static struct round round;
@@ -116,7 +118,8 @@ bool scribe_start(const struct web_options *options)
 	return false;
 }
 
-/* Returns a socket that is connected to a node's scribe, or -1. Linux makes up its own address. */
+/* Returns a socket that is connected to the scribe of node `id`, or -1. The bind() without a path makes Linux choose an
+ * address for the socket, which the scribe needs for its reply. */
 static int outlet_open(int id)
 {
 	const struct sockaddr_un address = address_of(id);
@@ -130,7 +133,7 @@ static int outlet_open(int id)
 	return -1;
 }
 
-/* Returns the leader, or -1 if this node cannot reach it. */
+/* Returns the id of the node that is etcd's leader, or -1 unless both that node and this one can grant locks. */
 static int leader_now(void)
 {
 	const struct view view = view_take();

@@ -29,14 +29,15 @@
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static struct logfile items;
 static struct table table = {.room = TABLE_ROOM};
-static struct pendings *queue, *finished; /* during store_write() */
-static bool writing; /* the writer uses the descriptor without the mutex, so it must stay open */
+static struct pendings *queue, *finished; /* the arguments of the running store_write() */
+/* True while the writer uses `items.fd` without the mutex. Other threads must not close it then. */
+static bool writing;
 static struct {
-	char head[128];           /* its first line, which no other batch has */
-	int count, coming;        /* its other lines, and how many of them are read next */
-} batch;                          /* that the writer is committing */
-static char sealed[ITEM_ID_SIZE]; /* the successor that store_compact() has named */
-static struct text snapshot;      /* of the table at that seal */
+	char head[128];           /* its first line, which is unique to this batch */
+	int count, coming;        /* its number of changes, and how many are yet to be read back */
+} batch;                          /* the batch of changes that the writer is committing */
+static char sealed[ITEM_ID_SIZE]; /* the next file, as named in the seal of store_compact() */
+static struct text snapshot;      /* a snapshot of the table at that seal */
 
 void store_init(const char *mount)
 {
@@ -52,7 +53,9 @@ static void first_finish(int err)
 	pending->err = err;
 }
 
-/* Lines after a seal do not come here. They stay in the queue and go to the next file. */
+/* Applies a line of the log to the table `context`. If the line is a change from this node's current batch, also stores
+ * its result and moves it from `queue` to `finished`. Lines after a seal are never passed here, so those changes stay
+ * in the queue and are appended to the next file. */
 static void line_apply(void *context, const char *line, const cJSON *json)
 {
 	const enum verdict verdict = table_apply(context, json);
@@ -88,7 +91,9 @@ static int start_afresh(void)
 	return err;
 }
 
-/* Brings the table up to date. It starts afresh if the mount has restarted, or a successor is gone already. */
+/* Applies the log's new lines to the table. If a file cannot be read or opened, rebuilds the table from the log's first
+ * file. That happens when the mount has restarted, or when a compaction has already removed the next file. Returns 0 or
+ * an errno. */
 static int follow(void)
 {
 	int err = items.fd < 0 ? EBADF : file_read();
@@ -104,7 +109,8 @@ static int follow(void)
 	return err;
 }
 
-/* Reads until the first waiting line has its result, or is void. Returns false if that takes too long. */
+/* Reads the log until the first queued change has its result, or until a seal ends the file. Returns false if a read
+ * fails, or after SCRIBE_WAIT_US. */
 static bool result_await(void)
 {
 	for (const int64_t end_us = monotonic_us() + SCRIBE_WAIT_US;
@@ -118,8 +124,11 @@ static bool result_await(void)
 	return false;
 }
 
-/* A seal settles whether the lines were appended: they come before it, or are void. So an error does not matter if the
- * file has any seal, as it does once a compaction has removed it. */
+/* Appends a batch to the log, through the scribe or directly, and reads the results back. Returns 0 or an errno.
+ *
+ * If it is unclear whether the scribe has appended the batch, this seals the file: the lines then either come before
+ * the seal or are ignored. For the same reason an error does not matter if the file has any seal, as it does once a
+ * compaction has removed it. */
 static int lines_commit(const char *lines, size_t len)
 {
 	enum scribing scribing;
@@ -154,7 +163,8 @@ static bool batch_takes(size_t len)
 		len <= MIN((size_t)(batch.count + 1) * MODEST_LINE, most);
 }
 
-/* The leading newline ends any unfinished line that another program has left. */
+/* Builds a batch from the changes at the head of the queue, and commits it. The batch begins with a newline, which ends
+ * any unfinished line that another program has left in the file. Returns 0 or an errno. */
 static int append(void)
 {
 	static char lines[REQUEST_MAX];
@@ -176,13 +186,15 @@ static int append(void)
 	return err;
 }
 
-/* Takes the next step towards an empty queue. */
+/* Appends the next batch if the log's current file is open and was checked within this second. Otherwise only reads the
+ * log's new lines, which reopens the file if necessary. Returns 0 or an errno. */
 static int step(void)
 {
 	static time_t checked;
 	int err;
 
-	/* After a rest the descriptor may be dead. A failed read can be retried; an append cannot. */
+	/* The mount may have restarted while the writer was idle. Test the descriptor with a read, because a failed
+	 * read can be retried and a failed append cannot. */
 	if (items.fd >= 0 && !*items.successor && checked == time(NULL))
 		return append();
 	err = follow();
@@ -190,7 +202,7 @@ static int step(void)
 	return err;
 }
 
-/* An error fails all lines at once, so that they do not each wait for a timeout of the mount. */
+/* An error fails all queued changes at once, so that they do not each wait for the mount to time out. */
 void store_write(struct pendings *lines, struct pendings *done)
 {
 	int err = 0;
@@ -230,7 +242,7 @@ void store_compact(size_t slack)
 	snapshot = (struct text){0};
 	*sealed = '\0';
 	pthread_mutex_unlock(&mutex);
-	if (lines.len > 0) /* this seal was the first */
+	if (lines.len > 0) /* no other seal came before this one in the file */
 		logfile_replace(&file, name, &lines);
 	text_finish(&lines);
 }

@@ -7,7 +7,8 @@
 
 #include "memory.h"
 
-/* Like the room, these are part of the format. */
+/* Like TABLE_ROOM, these constants decide which logged changes fit in the table, so changing them changes the meaning
+ * of existing database logs. */
 #define HISTORY_MAX 10
 #define LINE_OVERHEAD 40
 
@@ -54,7 +55,8 @@ static void item_drop_oldest(struct table *table, struct item *item)
 	memmove(history->at, history->at + 1, --history->count * sizeof(*history->at));
 }
 
-/* Takes over `version` as the latest of its item. In a full table the item's history makes room. */
+/* Stores `version` as the latest version of its item, and consumes the caller's reference. If the table is full, drops
+ * the item's oldest versions to make room. Returns ITEM_FULL if even that is not enough. */
 static enum verdict item_store(struct table *table, struct version *version)
 {
 	struct item *item = item_find(table, version->id);
@@ -149,10 +151,11 @@ static enum verdict change_apply(
 {
 	struct item *item = item_find(table, id);
 
-	if (table->seq == ITEM_COUNT_MAX) /* a snapshot could not carry the next change */
+	if (table->seq == ITEM_COUNT_MAX) /* a snapshot could not store a higher seq */
 		return ITEM_FULL;
 	if (strcmp(op, "create") == 0) {
-		/* A client's id may be that of a deleted item, whose ETags must not match again. */
+		/* An id that the client chose may be that of a deleted item. Its versions then start above `floor`, so
+		 * that the deleted item's ETags do not match again. */
 		const bool chosen = cJSON_HasObjectItem(cJSON_GetObjectItem(line, "set"), "id");
 
 		if (item)

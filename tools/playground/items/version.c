@@ -6,14 +6,15 @@
 #include "base/json_exact.h"
 #include "memory.h"
 
-#define FRAME_BYTES 288 /* for all JSON but the values of the fields */
+#define FRAME_BYTES 288 /* room for a version's JSON, apart from its fields' values */
 
 static const struct {
 	const char *name, *fallback;
 } fields[VERSION_FIELDS] = {
 	{"name", "\"\""}, {"description", "\"\""}, {"status", "\"Draft\""}, {"metadata", "{}"}};
 
-/* Every node does this for every change, so unchanged fields are copied and not parsed. */
+/* Unchanged fields are copied from `old` as JSON text, without parsing, because every node runs this function for every
+ * change. */
 struct version *version_new(const struct version *head, const cJSON *set, const struct version *old)
 {
 	size_t size = sizeof(*head) + FRAME_BYTES;

@@ -12,12 +12,13 @@
 
 #define SLACK_BYTES ((size_t)4 << 20)
 #define COMPACTOR_MS 100
-#define GATHER_US 100 /* the longest wait for each line that is expected */
+#define GATHER_US 100 /* gather() waits at most this long for each expected line */
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER; /* never held during I/O */
 static pthread_cond_t filled = PTHREAD_COND_INITIALIZER;
 static struct pendings inbox = STAILQ_HEAD_INITIALIZER(inbox);
-static int arrived, wanted; /* lines in the inbox, and how many wake the thread */
+/* `arrived` counts the lines in the inbox. The writer thread is woken when it reaches `wanted`. */
+static int arrived, wanted;
 
 void writer_submit(const cJSON *line, struct pending *pending)
 {
@@ -32,7 +33,9 @@ void writer_submit(const cJSON *line, struct pending *pending)
 		pthread_cond_signal(&filled);
 }
 
-/* Waits for one line, and then for as many as were under way at the last commit. So a lone client never waits. */
+/* Waits until the inbox has a line, and then briefly until it has `expected` lines, so that they share a commit.
+ * `expected` counts the lines that the last commit finished or that arrived during it, so a lone client never waits.
+ * The caller holds the mutex. */
 static void gather(int expected)
 {
 	for (wanted = 1; arrived == 0;)
@@ -45,7 +48,7 @@ static void gather(int expected)
 			break;
 }
 
-/* Returns how many lines there were. */
+/* Empties `finished`, and calls the `done` callback of each change in it. Returns the number of changes. */
 static int report(struct pendings *finished)
 {
 	int count = 0;
@@ -78,7 +81,8 @@ static void *writer_main(void *unused)
 	return unused;
 }
 
-/* The nodes have different limits, so only one compacts, unless it is away or busy. */
+/* Runs the thread that compacts the database log, and removes the logs of Lokt 0.1.0. A node with a higher id lets the
+ * log grow more first, so only one node compacts, unless that node is down or too slow. */
 static void *compactor_main(void *node)
 {
 	const int id = *(const int *)node;
