@@ -46,7 +46,7 @@ unsigned shared_claim(void)
 {
 	struct flock lock = {.l_type = F_WRLCK};
 
-	/* The previous generator may have written its last status, and be about to exit. */
+	/* Retry briefly, because the previous load generator may have written its last status but not exited yet. */
 	for (int tries = 0; fcntl(file, F_OFD_SETLK, &lock) != 0; usleep(10000))
 		if (++tries == CLAIM_TRIES)
 			return 0;

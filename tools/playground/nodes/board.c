@@ -13,7 +13,9 @@
 #include "base/output.h"
 #include "base/system.h"
 
-#define ORDERS_BYTE NODES /* locked for orders; the bytes before it are the claims */
+/* The bytes of the board's file that are locked: board_claim() locks byte `id`, board_lock() locks ORDERS_BYTE, and
+ * board_gate_lock() locks GATE_BYTE(id). */
+#define ORDERS_BYTE NODES
 #define GATE_BYTE(id) (ORDERS_BYTE + 1 + (id))
 
 struct board *board;

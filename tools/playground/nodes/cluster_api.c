@@ -16,7 +16,7 @@
 #include "base/system.h"
 #include "view.h"
 
-#define PATIENCE_MS 5000 /* for a supervisor to carry out an order */
+#define PATIENCE_MS 5000 /* the longest wait for board_lock(), an order or an election */
 #define REPLY_MS 250     /* a node that ends or pauses itself gets this long to reply */
 
 static int own_id;
@@ -41,7 +41,8 @@ static bool another_runs(int id)
 	return false;
 }
 
-/* Writes an order on the locked board. Returns NULL, or why it is refused and what to do. */
+/* Asks the supervisor, through the board, to put node `id` into `desired_state`. The caller holds board_lock(). Returns
+ * NULL, or a message that says why the order is refused and what to do. */
 static const char *order_write(int id, enum node_state desired_state, int signal)
 {
 	struct board_node *node = &board->nodes[id];
@@ -73,7 +74,8 @@ static void order_await(const struct board_node *node)
 		sleep_ms(10);
 }
 
-/* Replies after the supervisor has acted, unless the order is for this node. */
+/* Handles a request to kill, restart, pause or partition the node that the URL names. Waits for the supervisor to act
+ * before it replies, unless the target is this node, which must reply before it is stopped. */
 static void order(
 	struct http_request *request, const char *verb, enum node_state desired_state, int signal)
 {
@@ -129,7 +131,8 @@ static void partition_post(struct http_request *request)
 	order(request, "partition", NODE_PARTITIONED, 0);
 }
 
-/* The leader makes the next follower campaign at once, which begins a new term. */
+/* Forces an election, by asking etcd's leader to hand its leadership to the next follower. That follower campaigns at
+ * once, which begins a new Raft term. */
 static void election_post(struct http_request *request)
 {
 	struct view view = view_take();
@@ -174,7 +177,8 @@ static void status_publish(void)
 	cJSON_Delete(json);
 }
 
-/* Publishes halfway between two samples, when all nodes have reported. */
+/* Runs the thread that publishes the cluster's status on its event stream. It wakes halfway between two samples of the
+ * etcd members, so that all nodes have had time to report. */
 static _Noreturn void *stream_main(void *unused)
 {
 	(void)unused;

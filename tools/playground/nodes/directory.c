@@ -23,7 +23,7 @@
 
 #define NAMES_ROOM 512 /* for the paths inside the directory */
 
-/* Returns false with errno set if the directory does not exist afterwards. */
+/* Creates the directory `path` and its missing parents. Returns false with errno set if that fails. */
 static bool directories_make(char *path)
 {
 	for (char *slash = path; *slash && (slash = strchr(slash + 1, '/'));) {
@@ -71,7 +71,7 @@ int directory_open(const char *wanted, bool create)
 		why = directory_check(absolute, &marked);
 	else if (create || errno != ENOENT)
 		why = strerror(errno);
-	/* The supervisor would keep the current directory busy, and that may be in a mount. */
+	/* Leave the current directory. It may be in a mount, which the supervisor would keep busy. */
 	if (!why && create && chdir(absolute) != 0)
 		why = strerror(errno);
 	if (why) {
@@ -96,7 +96,8 @@ static bool removed(const char *path)
 
 int directory_remove(void)
 {
-	/* The board goes last, so that a failed removal can be repeated. */
+	/* BOARD_FILE marks the directory as a playground's. It is removed last, so that a failed removal can be
+	 * repeated. */
 	static const char *const names[] = {MOSAIC_DIR, MOSAIC_LOG, SNAPSHOTS, KEY_FILE,
 		SECURITY_DIR, "supervisor.log", BOARD_FILE};
 	char path[PATH_MAX];

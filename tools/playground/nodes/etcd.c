@@ -56,7 +56,8 @@ static size_t header_take(char *bytes, size_t size, size_t count, void *context)
 	return size * count;
 }
 
-/* Writes a request into zeroed bytes, and returns its length. */
+/* Writes a gRPC request to `out`, which must be zeroed, and returns its length. `argument` becomes field 1 of the
+ * message, unless it is 0. */
 static long request_write(uint8_t out[16], uint64_t argument)
 {
 	long used = FRAME_HEAD;

@@ -17,7 +17,8 @@
 static pid_t janitor;
 static int lifeline = -1; /* the janitor acts when this pipe is closed */
 
-/* Kills a group, and forgets it once it is empty. Returns true until then. */
+/* Sends SIGKILL to a process group, and returns true if the group still had a process. Otherwise sets `*group` to 0 and
+ * returns false. */
 static bool group_sweep(_Atomic pid_t *group)
 {
 	if (*group > 1 && kill(-*group, SIGKILL) == 0)
@@ -26,7 +27,8 @@ static bool group_sweep(_Atomic pid_t *group)
 	return false;
 }
 
-/* Returns true if any process is left. */
+/* Kills the processes of the nodes that `supervisor` manages, and of their mosaic run. Returns true if any process is
+ * left. */
 static bool processes_sweep(pid_t supervisor)
 {
 	bool left = false;
@@ -88,7 +90,8 @@ bool janitor_start(void)
 
 void janitor_finish(void)
 {
-	prctl(PR_SET_CHILD_SUBREAPER, 1); /* init may be slow to reap the grandchildren */
+	/* Adopt orphaned grandchildren, so that sweep() can reap them. init may be slow to do that. */
+	prctl(PR_SET_CHILD_SUBREAPER, 1);
 	sweep(getpid());
 	close(lifeline);
 	waitpid(janitor, NULL, 0);

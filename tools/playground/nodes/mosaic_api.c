@@ -15,10 +15,11 @@
 
 #define PATIENCE_MS 5000
 
-/* About half a minute of painting. */
+/* The default settings of a run, which paints for about half a minute. */
 static const struct board_run defaults = {.columns = 48, .rows = 27, .workers = 9, .tile_ms = 10};
 
-/* Reads an optional member of the body. Returns false after replying 400. */
+/* Reads the optional integer `name` from the request's body into `*out`. If it is not a whole number from `min` to
+ * `max`, replies with status 400 and returns false. */
 static bool number_take(struct http_request *request, const char *name, int min, int max, int *out)
 {
 	const cJSON *item = cJSON_GetObjectItemCaseSensitive(http_body(request), name);
@@ -34,7 +35,8 @@ static bool number_take(struct http_request *request, const char *name, int min,
 	return false;
 }
 
-/* Writes a run on the locked board. Returns NULL, or why it is refused and what to do. */
+/* Removes the last run's files, and asks the supervisor, through the board, to start `run`. The caller holds
+ * board_lock(). Returns NULL, or a message that says why the run is refused and what to do. */
 static const char *run_order(struct board_run *run)
 {
 	struct view view = view_take();
@@ -104,7 +106,8 @@ static void stop_post(struct http_request *request)
 		monotonic_ms() < end_ms ? "is stopped" : "stops once no node is paused");
 }
 
-/* Converts a line of the ledger. Returns NULL if it is not a tile. */
+/* Converts a line of the mosaic's ledger, the file that lists the painted tiles, to the JSON of a tile. Returns NULL if
+ * the line describes no tile. */
 static cJSON *tile_json(const char *line, int node)
 {
 	unsigned char rgb[3], base64[5];
@@ -123,7 +126,8 @@ static cJSON *tile_json(const char *line, int node)
 	return json;
 }
 
-/* Adds the counts, and the tiles from number `from` on. `ledger` may be NULL. */
+/* Adds to `json` the number of painted tiles, in total and for each node, and the tiles from number `from` on. `ledger`
+ * is the file that lists the painted tiles, or NULL. */
 static void tiles_add(cJSON *json, FILE *ledger, long long from)
 {
 	cJSON *tiles = cJSON_AddArrayToObject(json, "tiles");
@@ -145,7 +149,8 @@ static void tiles_add(cJSON *json, FILE *ledger, long long from)
 	cJSON_AddItemToObject(json, "by_node", cJSON_CreateIntArray(by_node, NODES));
 }
 
-/* Adds the verifier's result, or else the command's last error. */
+/* Adds "verdict" to `json`. If the run has succeeded or failed, that is the result of the mosaic's verification, or
+ * else the last error in its log. Otherwise it is empty. */
 static void verdict_add(cJSON *json, enum run_state state)
 {
 	bool ended = state == RUN_VERIFIED || state == RUN_FAILED;
@@ -192,7 +197,8 @@ static void mosaic_get(struct http_request *request)
 
 	if (!http_query_number(request, "from", 0, INT_MAX, &from))
 		return;
-	lock = board_lock(PATIENCE_MS); /* the ledger must be that of the run */
+	/* Hold the lock, so that no new run starts between reading the run and opening its ledger. */
+	lock = board_lock(PATIENCE_MS);
 	json = run_json(board->run.id ? &board->run : &defaults);
 	if (board->run.id)
 		ledger = fopen(board_path(path, MOSAIC_DIR "/mosaic.ledger.jsonl"), "re");

@@ -10,9 +10,11 @@
 #include "report.h"
 #include "base/system.h"
 
-#define GRACE_MS 700       /* from SIGTERM to SIGKILL */
-#define RETRY_MS 1000      /* from a crash to the restart */
-#define MOUNT_WAIT_MS 3000 /* without a quorum there is no mount, and the page must show that */
+#define GRACE_MS 700  /* from SIGTERM to SIGKILL */
+#define RETRY_MS 1000 /* from a crash to the restart */
+/* How long the start of the web server waits for the mount. Without a quorum the mount never appears, and the page must
+ * be able to show that. */
+#define MOUNT_WAIT_MS 3000
 
 static struct timers {
 	int64_t began_ms;        /* when a part was last started */
@@ -57,8 +59,9 @@ static enum part parts_reap(int id)
 	return crashed;
 }
 
-/* SIGTERM goes to one part after another, so that the mount can still end its session in etcd.
- * A killed part is not waited for, since it may be blocked on the mount. */
+/* Takes the next step in ending a node's processes, in the reverse of their starting order. SIGTERM goes to one process
+ * at a time, so that the mount can still end its session in etcd. After SIGKILL the next process is signalled without
+ * waiting, since the killed one may be blocked on the mount. */
 static void parts_end(int id)
 {
 	struct board_node *node = &board->nodes[id];
@@ -114,7 +117,8 @@ static void parts_start(int id)
 		node->ready = report_serves(id, timers[id].began_ms) && port_listens(node->port);
 }
 
-/* Stops the mount while the test of the circuit breaker lasts. */
+/* Simulates a hung mount for the test of the circuit breaker: keeps loktfs stopped with SIGSTOP until `hang_ms`, and
+ * then resumes it. */
 static void mount_hang(struct board_node *node)
 {
 	if (!node->hang_ms || node->paused)

@@ -10,7 +10,8 @@
 
 #define GRACE_MS 1000 /* from SIGTERM to SIGKILL */
 
-/* A tile of 2 by 2 pixels is written in two chunks, with one rest between them under the lock. */
+/* Executes `lokt demo mosaic` with the settings of `run`. Each tile has 2 by 2 pixels and is written in two chunks, so
+ * a worker pauses once for `tile_ms` while it holds the lock. */
 static _Noreturn void painter_run(const struct board_run *run)
 {
 	char grid[32], workers[16], seed[16], rest[16], dir[PATH_MAX], mounts[NODES][PATH_MAX];

@@ -16,12 +16,14 @@
 #include "relay.h"
 #include "base/system.h"
 
-/* Holds survive 0.57 of session_ttl without a leader. An election takes up to a second. */
+/* While etcd has no leader, held locks survive for about half of session_ttl. 3s is meant to let them outlast an
+ * election, which takes up to a second. */
 #define MOUNT_OPTIONS                                                                              \
 	"fsname=lokt-private-demo,cluster=playground,session_ttl=3s,"                              \
 	"max_files=262144,max_space=192M,max_file_size=64M"
 
-/* etcd takes settings from ETCD_* variables. Those of the user are meant for another etcd. */
+/* Sets up the environment for a node's etcd. First removes the user's ETCD_* variables, except ETCD_UNSUPPORTED_ARCH,
+ * because etcd reads settings from them and they are meant for another etcd. */
 static void etcd_environment(void)
 {
 	for (size_t i = 0; environ[i];) {
@@ -37,12 +39,14 @@ static void etcd_environment(void)
 	/* etcd keeps its last 5,200 commits, up to about 250 MiB. The limit must be well above that, or etcd spends all its
 	 * time collecting garbage. */
 	setenv("GOMEMLIMIT", "350MiB", 1);
-	/* Commits wait for each step of a compaction. An etcd without this setting ignores it. */
+	/* Keep the steps of a compaction small, because commits wait for each step. An etcd that lacks this setting
+	 * ignores it. */
 	setenv("ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT", "200", 1);
 	setenv("GOMAXPROCS", "1", 1); /* three members share the CPUs, and idle threads spin */
 }
 
-/* The JSON gateway is off, because any web page in the user's browser could call it. */
+/* Executes the etcd member of node `id`. Its JSON gateway is turned off, because any web page in the user's browser
+ * could call it. */
 static int etcd_main(int id)
 {
 	char name[32], data[32], client[48], peer[32], relay[32];
@@ -63,7 +67,8 @@ static int etcd_main(int id)
 		"--logger=zap", "--log-level=error", NULL});
 }
 
-/* The state's path is relative, because a comma in an absolute one would end the option. */
+/* Executes loktfs for node `id`. The path in state= is relative, because an absolute path might contain a comma, which
+ * would end the option. */
 static int mount_main(int id)
 {
 	char options[256], point[PATH_MAX];
@@ -96,7 +101,9 @@ static int server_main(int id)
 static const struct {
 	const char *name;
 	int (*run)(int id);
-	int death_signal; /* loktfs would replace a process that gets SIGKILL */
+	/* The signal that the process gets when the playground's supervisor ends. The mount gets SIGTERM,
+	 * because loktfs has two processes, and the survivor would restart one that got SIGKILL. */
+	int death_signal;
 } parts[PARTS] = {
 	[PART_RELAY] = {"relay", relay_main, SIGKILL},
 	[PART_ETCD] = {"etcd", etcd_main, SIGKILL},
@@ -124,7 +131,8 @@ pid_t part_start(int id, enum part part)
 	board_gate_use(id);
 	snprintf(title, sizeof(title), "lokt-%s-%d", parts[part].name, id);
 	prctl(PR_SET_NAME, title);
-	/* A part that wakes another then finishes its own work first, so each does more at a time. */
+	/* Under SCHED_BATCH, a process that is woken does not preempt the process that woke it. So each process gets
+	 * more work done before the next switch. */
 	sched_setscheduler(0, SCHED_BATCH, &(struct sched_param){0});
 	_exit(chdir(board_dir) < 0 ? 1 : parts[part].run(id));
 }

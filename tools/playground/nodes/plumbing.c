@@ -34,7 +34,8 @@ pid_t group_fork(const char *log, int death_signal)
 	return 0;
 }
 
-/* Binds or connects a socket, and closes it again. Returns 0 or an errno. */
+/* Binds a socket to a loopback port if `as_server` is true, or else connects to that port. Then closes the socket.
+ * Returns 0 or an errno. */
 static int port_try(int port, bool as_server)
 {
 	struct sockaddr_in in = {.sin_family = AF_INET,

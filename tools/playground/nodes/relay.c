@@ -13,7 +13,7 @@
 #include "base/output.h"
 #include "base/system.h"
 
-/* A member names itself in this header of each Raft request. */
+/* An etcd member sends this header with each Raft request. The digit that follows is the id of its node. */
 #define SENDER "\r\nX-PeerURLs: unix://relay:"
 
 static int own_id;
@@ -27,15 +27,16 @@ static int sender_find(const char *request)
 	return id >= 0 && id < NODES ? id : -1;
 }
 
-/* Heartbeats must not pile up for a paused member. It would answer them all later, and etcd's leader would send the missed
- * entries once for each answer. */
+/* Returns true if the traffic of node `id` must be dropped, because the node is partitioned or paused. If heartbeats
+ * piled up for a paused member, it would answer them all later, and etcd's leader would send the missed entries once
+ * for each answer. */
 static bool cut_off(int id)
 {
 	return id >= 0 &&
 		(board->nodes[id].desired_state == NODE_PARTITIONED || board->nodes[id].paused);
 }
 
-/* A signal can cut a write short. */
+/* Sends all `count` bytes, even if a signal cuts a send() short. Returns false on an error. */
 static bool send_all(int fd, const char *bytes, ssize_t count)
 {
 	for (ssize_t sent; count > 0; bytes += sent, count -= sent)
@@ -44,7 +45,8 @@ static bool send_all(int fd, const char *bytes, ssize_t count)
 	return true;
 }
 
-/* Copies in both directions, until one side closes or is cut off. */
+/* Copies data in both directions between another etcd member (`caller`) and this node's `member`, until one side closes
+ * or either node is partitioned or paused. */
 static void forward(int caller, int member)
 {
 	struct pollfd ends[] = {{.fd = caller, .events = POLLIN}, {.fd = member, .events = POLLIN}};

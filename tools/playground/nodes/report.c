@@ -15,7 +15,8 @@
 
 static int own_id;
 
-/* Writes the copy that is not current, and then makes it current. */
+/* Publishes `value` in `copies`, an array of two. It fills the element that readers are not using, and then increments
+ * `*count`, which makes that element the current one. */
 static void copies_write(_Atomic unsigned *count, void *copies, const void *value, size_t size)
 {
 	memcpy((char *)copies + (*count + 1) % 2 * size, value, size);
@@ -77,7 +78,8 @@ static cJSON *status_read(void)
 	return status;
 }
 
-/* Keeps the last known line of the log if the mount has none to show. */
+/* Updates `report` from the mount's status.json and the last line of its audit log. If that line cannot be read, `seq`
+ * and `hash` keep their previous values. */
 static void mount_sample(struct mount_report *report)
 {
 	char path[PATH_MAX], tail[8192];
@@ -102,7 +104,7 @@ static _Noreturn void *mount_watch(void *argument)
 	struct board_node *node = argument;
 	struct mount_report report = report_mount(own_id);
 
-	/* Between the samples of the members, so that each burst of work is short. */
+	/* Sample the mount halfway between two samples of the etcd member, so that each burst of work is short. */
 	for (;; sleep_ms(REPORT_MS - (monotonic_ms() + REPORT_MS / 2) % REPORT_MS)) {
 		mount_sample(&report);
 		copies_write(&node->mount_count, node->mounts, &report, sizeof(report));

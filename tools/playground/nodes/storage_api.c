@@ -22,8 +22,8 @@
 #define SNAPSHOTS_KEPT 5
 #define BLOCK 4096
 
-/* etcd allocates 64 MB of zeros for each file, so this searches for the first block of zeros.
- * Zeros in the stored data can make the result too small. */
+/* Returns how many bytes of one of etcd's write-ahead log files are in use. etcd preallocates 64 MB of zeros for each
+ * file, so this bisects for the first block of zeros. Zeros in the stored data can make the result too small. */
 static off_t wal_used(const char *path)
 {
 	static const char zeros[BLOCK];
@@ -69,7 +69,7 @@ cJSON *storage_of_node(int id)
 	return json;
 }
 
-/* Returns NULL if there is no such snapshot. */
+/* Describes the snapshot file `name` as JSON. Returns NULL if there is no such snapshot. */
 static cJSON *snapshot_json(const char *name)
 {
 	char path[PATH_MAX], stamp[MOMENT_STAMP];
@@ -94,7 +94,7 @@ static int is_snapshot(const struct dirent *entry)
 	return fnmatch("*Z-r*ms.db", entry->d_name, 0) == 0;
 }
 
-/* Removes the old snapshots, and adds the others to `list` unless it is NULL. */
+/* Removes all but the newest SNAPSHOTS_KEPT snapshots, and adds the remaining ones to `list` unless it is NULL. */
 static void snapshots_sift(cJSON *list)
 {
 	struct dirent **entries = NULL;
@@ -121,8 +121,8 @@ void storage_stats(struct http_request *request)
 	http_json(request, 200, json);
 }
 
-/* Saves the database of node `id` to `part`, and renames that to `path`, which it chooses.
- * Returns NULL, or the reason for a failure. */
+/* Saves the etcd database of node `id` to the temporary file `part`, and then renames that file. Writes the final name
+ * to `path`. Returns NULL, or the reason for a failure. */
 static const char *snapshot_save(int id, const char *part, char path[PATH_MAX])
 {
 	int64_t began_ms = monotonic_ms();

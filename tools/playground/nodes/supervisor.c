@@ -35,7 +35,8 @@ static bool port_accept(int port, const char *user, int id)
 	return !err;
 }
 
-/* One node without a login would open all. Returns false after a message. */
+/* Checks that --auth and --listen match those of the running nodes, because one node without a login would give access
+ * to all. Then stores both on the board, and loads or creates the playground's key. Returns false after a message. */
 static bool access_agree(void)
 {
 	if (board->nodes[0].port && (board->auth != own.auth || board->address != own.address)) {
@@ -115,7 +116,8 @@ static bool tick(void)
 		board_claimed(own.first); /* false if the directory was removed */
 }
 
-/* The first node that is started alone cannot serve, so its web server is enough. */
+/* Returns true once this supervisor's nodes have finished starting. While only one node runs, etcd has no quorum, so it
+ * is enough that the node's web server listens. */
 static bool nodes_ready(void)
 {
 	int started = 0;
@@ -164,7 +166,8 @@ static void announce(void)
 	fflush(stdout);
 }
 
-/* Lets the mounts end their sessions, so the next start need not wait for them to expire. */
+/* Kills the web servers, asks the mounts to exit, and waits up to a second for the mounts. They can then end their
+ * sessions in etcd, so the next start need not wait for those sessions to expire. */
 static void mounts_leave(void)
 {
 	int64_t end_ms = monotonic_ms() + 1000;
@@ -190,7 +193,8 @@ static int failure(void)
 	return CODE_ERROR;
 }
 
-/* Leaves the terminal, and lets the waiting command return. */
+/* Detaches from the terminal, and writes a byte to the pipe `launcher`, which tells the waiting `start` command that
+ * the nodes are ready. */
 static void detach(int launcher)
 {
 	char log[PATH_MAX];
@@ -202,7 +206,8 @@ static void detach(int launcher)
 	close(launcher);
 }
 
-/* `launcher` is a pipe to the command that waits for the start, or -1. */
+/* Starts the nodes, supervises them until they are to stop, and then cleans up. Returns an exit code. `launcher` is a
+ * pipe to the command that waits for the nodes to start, or -1 in the foreground. */
 static int supervise(int launcher)
 {
 	int lock = board_lock(5000);
@@ -240,7 +245,9 @@ int supervisor_start(const struct supervisor_options *options)
 	own = *options;
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGCHLD, SIG_DFL);
-	for (int fd = 0; fd >= 0 && fd <= STDERR_FILENO;) /* a claim must not become stdin */
+	/* Occupy descriptors 0 to 2, so that board_claim() gets none of them. Redirecting the standard streams would
+	 * release its lock. */
+	for (int fd = 0; fd >= 0 && fd <= STDERR_FILENO;)
 		fd = open("/dev/null", O_RDWR);
 	closefrom(STDERR_FILENO + 1); /* an inherited descriptor may be the caller's lock */
 	if (own.foreground)

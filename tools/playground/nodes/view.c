@@ -11,7 +11,7 @@
 #include "base/system.h"
 
 #define FRESH_MS 2000 /* an older report counts as no answer */
-#define LAG_MAX 1000  /* a node that is more entries behind is desynced */
+#define LAG_MAX 1000  /* a node that lags by more Raft entries is "desynced" */
 
 static struct node_view node_take(int id)
 {
@@ -48,7 +48,9 @@ static int leader_find(const struct node_view nodes[NODES])
 	return -1;
 }
 
-/* Logs of equal length must end in the same hash. loktfs itself compares those of other lengths. */
+/* Returns true if the audit log of `mount` contradicts the others. Logs of equal length must end in the same hash, so a
+ * log differs unless most logs of its length share its hash. loktfs itself compares logs of different lengths, and
+ * reports a conflict with the state "disputed". */
 static bool differs(const struct node_view nodes[NODES], const struct mount_report *mount)
 {
 	int equal = 0, other = 0;
@@ -89,7 +91,8 @@ static uint64_t lag(const struct view *view, int id)
 	return view->commit_index - MIN(view->commit_index, view->nodes[id].member.applied_index);
 }
 
-/* A node that receives nothing is not almost in sync, however long its log is. */
+/* Returns the percentage of the committed Raft entries that node `id` has applied. Returns 0 if the node is down or
+ * partitioned, since a node that receives nothing should not look almost in sync. */
 static uint64_t sync_percent(const struct view *view, int id)
 {
 	if (!view->nodes[id].up || view->nodes[id].state == NODE_PARTITIONED)
@@ -97,7 +100,8 @@ static uint64_t sync_percent(const struct view *view, int id)
 	return 100 * (view->commit_index - lag(view, id)) / MAX(view->commit_index, 1);
 }
 
-/* etcd does not report its role. A member that knows no leader is campaigning. */
+/* Returns the name of the Raft role of node `id`. etcd does not report the role, so a member that is not the leader
+ * counts as a candidate unless it names another member as its leader. */
 static const char *role(const struct view *view, int id)
 {
 	const struct node_view *node = &view->nodes[id];
