@@ -56,7 +56,8 @@ static cJSON *node_json(int id)
 	return json;
 }
 
-/* Lists each address once, though several nodes may have blocked it. */
+/* Adds the recently blocked IP addresses of all nodes to `list`. Each appears once, even if several nodes have blocked
+ * it. */
 static void blocked_add(cJSON *list)
 {
 	uint32_t all[NODES * BLOCKED_KEPT];

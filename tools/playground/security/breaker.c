@@ -11,9 +11,11 @@
 
 enum { PROBE_MS = 200, HANG_MS = 2000, TRIAL_MS = 1500 };
 
-static const struct http_request *_Atomic trial; /* the one that a half-open circuit has passed */
+/* The one request that the half-open circuit breaker has admitted, or NULL. */
+static const struct http_request *_Atomic trial;
 
-/* The kernel never caches statfs. An error counts as an answer, since it blocks no thread. */
+/* Runs the thread that detects a hung mount. It keeps calling statfs(2), which the kernel never caches, and records
+ * when each call began. A call that fails is not a hang, since it blocks no thread. */
 static void *probe(void *data)
 {
 	const struct web_options *options = data;

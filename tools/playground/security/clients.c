@@ -12,14 +12,15 @@ struct client {
 	uint32_t address;
 	int connections;
 	double tokens[BUCKETS];
-	int64_t filled_ms[BUCKETS]; /* 0: the bucket is full */
+	int64_t filled_ms[BUCKETS]; /* when `tokens` was last updated; 0 means a full bucket */
 };
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static struct client table[1 << ROW_BITS][ROW_SIZE], local;
 
-/* A new address replaces the one of its row that has been idle longest. Returns NULL if all have
- * connections. 127.0.0.1 always has room. */
+/* Returns the table entry of `address`, and creates it if necessary. A new entry replaces the one in its row that has
+ * no connections and has been idle longest. Returns NULL if all entries of the row have connections. 127.0.0.1 has an
+ * entry of its own. */
 static struct client *find(uint32_t address)
 {
 	struct client *row = table[address * 2654435761u >> (32 - ROW_BITS)], *idle = NULL;

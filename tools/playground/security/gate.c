@@ -14,7 +14,8 @@
 #include "secrets.h"
 #include "settings.h"
 
-/* So many connections over the limit get an explanation. Further ones are closed unread. */
+/* An address may exceed its connection limit by this many connections, whose requests get an error reply. Further
+ * connections are closed unread, except those from 127.0.0.1. */
 enum { EXPLAINED_MAX = 16 };
 
 struct connection {
@@ -29,7 +30,7 @@ bool gate_start(const struct web_options *options)
 {
 	report = &board->nodes[options->node_id].security;
 	report->connections = 0;
-	/* Cookies ignore ports, so each playground needs a name of its own. */
+	/* A browser sends a cookie to all ports of a host, so each playground needs its own cookie name. */
 	snprintf(cookie, sizeof(cookie), "lokt_session_%d", options->ports[0]);
 	return sessions_start(options) && breaker_start(options);
 }
@@ -80,7 +81,8 @@ bool gate_refuse(
 	return false;
 }
 
-/* A local connection is never closed unread, because it may bring the key. */
+/* A connection from 127.0.0.1 is accepted even far over the limit, because its request may carry the playground's key,
+ * which bypasses the limits. */
 struct connection *gate_connect(uint32_t address)
 {
 	bool local = address == INADDR_LOOPBACK;
@@ -137,7 +139,9 @@ static bool within_limits(struct http_request *request, const struct connection 
 	return true;
 }
 
-/* A stale cookie counts as no login, because a browser keeps it after `clean`. */
+/* Sets the caller's role and session from the Authorization header or the login cookie. Without --auth, a client at
+ * 127.0.0.1 that sends no Authorization header is an operator by default. An invalid cookie is treated as absent,
+ * because a browser keeps its cookie after `lokt demo playground clean`. */
 static void identify(struct http_request *request)
 {
 	const char *header = http_header(request, "Authorization");

@@ -17,7 +17,8 @@ static void set_cookie(struct http_request *request, const char *token, int seco
 	http_set_header(request, "Set-Cookie", text);
 }
 
-/* The new session replaces the one that the request came with. */
+/* Completes a login: creates a session with `role`, ends the session that the request came with, and replies with the
+ * new token. */
 static void welcome(struct http_request *request, enum http_role role)
 {
 	char token[TOKEN_SIZE];

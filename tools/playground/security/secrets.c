@@ -94,7 +94,8 @@ bool key_matches(const char *text)
 	return *key && same_secret(text, key);
 }
 
-/* Returns false with errno set if the passwords cannot be stored. */
+/* Generates a password for each role, stores the hashes, and prints the passwords. Returns false with errno set if they
+ * cannot be stored. */
 static bool passwords_write(void)
 {
 	char plain[ROLE_ADMIN + 1][PASSWORD_DIGITS + 1], text[4 * CRYPT_OUTPUT_SIZE], *end = text;
@@ -142,7 +143,8 @@ int64_t passwords_made_ms(void)
 
 bool password_matches(enum http_role role, const char *password)
 {
-	static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER; /* a hash takes 16 MiB */
+	/* Compute only one hash at a time, because each takes 16 MiB of memory. */
+	static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 	static struct crypt_data work;
 	char path[PATH_MAX], name[16], hash[256];
 	FILE *file = fopen(board_path(path, PASSWORDS_FILE), "re");

@@ -29,13 +29,13 @@ struct session {
 
 struct sessions {
 	size_t count;
-	struct session all[TABLE_SIZE]; /* by hash */
+	struct session all[TABLE_SIZE]; /* sorted by hash in `table` */
 };
 
 static const char *mount;
 static _Atomic bool known;
-static _Atomic int64_t passwords_ms; /* older sessions are void */
-static struct sessions table;        /* a change needs both mutexes */
+static _Atomic int64_t passwords_ms; /* when the passwords were made; older sessions are void */
+static struct sessions table;        /* change it only while holding both mutexes */
 static pthread_mutex_t table_mutex = PTHREAD_MUTEX_INITIALIZER;
 static pthread_mutex_t mount_mutex = PTHREAD_MUTEX_INITIALIZER;
 
@@ -61,7 +61,8 @@ static int by_hash(const void *a, const void *b)
 	return strcmp(a, b);
 }
 
-/* Returns false if the mount cannot list the sessions. */
+/* Reads the sessions from the file names in the mount's files/sessions into `found`. Returns false if the mount cannot
+ * list them. */
 static bool folder_read(struct sessions *found)
 {
 	char path[PATH_MAX], role[16];
@@ -72,7 +73,9 @@ static bool folder_read(struct sessions *found)
 	found->count = 0;
 	snprintf(path, sizeof(path), FOLDER, mount);
 	if (!(dir = opendir(path))) {
-		*strrchr(path, '/') = '\0'; /* a bare mount point has no files/ either */
+		/* A missing folder means that there are no sessions, but only if files/ exists. Otherwise nothing is
+		 * mounted. */
+		*strrchr(path, '/') = '\0';
 		return errno == ENOENT && access(path, F_OK) == 0;
 	}
 	for (errno = 0; found->count < TABLE_SIZE && (entry = readdir(dir)); errno = 0) {
@@ -122,7 +125,7 @@ bool sessions_known(void)
 	return known;
 }
 
-/* The result has ROLE_NONE if there is no such session. */
+/* Returns a copy of the session with this token hash. The copy's role is ROLE_NONE if there is no such session. */
 static struct session lookup(const char *hash)
 {
 	struct session copy = {0};
@@ -143,7 +146,8 @@ enum http_role session_role(const char *hash)
 	return expired || session.issued_ms < passwords_ms ? ROLE_NONE : session.role;
 }
 
-/* A token begins with its time, so an old one that is unknown causes no wait. */
+/* A token begins with the time at which it was issued. So the loop waits only for a token that is younger than
+ * FRESH_MS, and rejects an older unknown token at once. */
 enum http_role session_find(const char *token, char hash[TOKEN_HASH_SIZE])
 {
 	unsigned long long issued_ms = strtoull(token, NULL, 10);

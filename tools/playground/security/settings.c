@@ -19,7 +19,8 @@
 
 #define SETTINGS_FILE SECURITY_DIR "/settings.json"
 
-/* The page still works at each minimum, so no limit locks the admin out. */
+/* The JSON name and the allowed range of each limit. The page still works at each minimum, so no limit can lock the
+ * admin out. */
 static const struct {
 	const char *name;
 	int min, max;
@@ -29,7 +30,8 @@ static const struct {
 static const struct settings defaults = {
 	.limits = {100, 64, 5000, 768}, .rule_count = 1, .rules = {{TRIAL_DENIED, 32, false}}};
 
-/* A damaged file must not open the playground to the addresses that it denied. */
+/* The IP rules that apply if the settings file is damaged. They allow only 127.0.0.1, so that the damage does not admit
+ * addresses that the file denied. */
 static const struct rule local_only[] = {{INADDR_LOOPBACK, 32, true}, {0, 0, false}};
 
 bool address_parse(const char *text, uint32_t *address)
@@ -167,7 +169,8 @@ static struct settings load(int fd, const char *path)
 	return settings;
 }
 
-/* The file stays open. Its link count changes when a node replaces it or the user removes it. */
+/* The settings file is kept open, and is read again only if its link count changes. That happens when a node replaces
+ * the file or the user removes it. */
 struct settings settings_get(void)
 {
 	static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;

@@ -36,7 +36,8 @@ static CURL *client_new(uint32_t source, int port)
 	return curl;
 }
 
-/* Each client keeps its connection open until the end. */
+/* Sends the test's requests to `port` for at most TRIAL_MS, and counts the replies by status. The requests take turns
+ * on `trial->connections` connections, which the client keeps open until the end. */
 static void send_all(struct trial *trial, int port)
 {
 	CURL *clients[CONNECTIONS_MAX] = {0};
