@@ -19,7 +19,7 @@
 #define LINE_START "{\"seq\":"
 
 enum {
-	HISTORY_BYTES = 2 << 20, /* about as much as the stream keeps */
+	HISTORY_BYTES = 2 << 20, /* old lines to read; about what events.c keeps */
 	BATCH_MS = 20,           /* lines that arrive within this time wake the clients once */
 	BATCH_LINES = 256,
 	RETRY_MS = 100,
@@ -34,7 +34,8 @@ uint64_t audit_take_count(void)
 	return atomic_exchange(&count, 0);
 }
 
-/* Passes on all new lines. Returns false if the mount has ended. */
+/* Passes all new lines of the audit log to events_append(). If `live` is true, also counts them for audit_take_count().
+ * Returns false if the mount has ended. */
 static bool drain(struct lines *lines, bool live)
 {
 	size_t length;
@@ -43,14 +44,15 @@ static bool drain(struct lines *lines, bool live)
 	for (errno = 0; lines_next(lines, &line, &length) > 0; errno = 0) {
 		uint64_t seq;
 
-		/* A seek, or a gap in the log, leaves a part of a line. */
+		/* Skip a partial line, which a seek or a gap in the log can leave. */
 		if (strncmp(line, LINE_START, strlen(LINE_START)) ||
 			strcmp(line + length - 2, "\"}"))
 			continue;
 		if ((seq = strtoull(line + strlen(LINE_START), NULL, 10)) <= newest)
 			continue;
 		newest = seq;
-		count += live && !strstr(line, "\"files/items/"); /* see news_take_count() */
+		/* Changes to items are counted by news_take_count() instead. */
+		count += live && !strstr(line, "\"files/items/");
 		events_append(seq, line);
 		if (seq % BATCH_LINES == 0)
 			events_flush();
@@ -58,7 +60,8 @@ static bool drain(struct lines *lines, bool live)
 	return errno == EAGAIN;
 }
 
-/* Returns false if the mount was detached. The descriptor would keep it alive. */
+/* Returns true if `path` is still on the same mount as `fd`. After a lazy unmount, the open descriptor would keep the
+ * old mount alive. */
 static bool is_mounted(int fd, const char *path)
 {
 	struct stat opened, named;

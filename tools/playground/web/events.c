@@ -18,8 +18,9 @@ enum {
 	LINES_AT_FIRST = 50, /* the history that a client without an id gets */
 	LINES_PER_BATCH = 64,
 	NOTICES_KEPT = 256,
-	CLIENTS_MAX = 256, /* of each stream, which leaves connections for other requests */
-	QUIET_SECONDS = 2, /* then a comment is sent, which detects clients that have left */
+	CLIENTS_MAX = 256, /* per stream, so that connections remain for other requests */
+	/* After this long without an event, a client is sent an SSE comment. That detects clients that have left. */
+	QUIET_SECONDS = 2,
 	SEND_BUFFER = 64 * 1024,
 	COMMITS_TO_CATCH_UP = 4,
 };
@@ -28,9 +29,9 @@ struct client {
 	struct MHD_Connection *connection;
 	struct caller caller;
 	enum stream stream;
-	uint64_t version; /* of the last state that it got */
-	uint64_t next;    /* the seq that it needs next; 0 if it has no position */
-	uint64_t commits; /* the count when it connected */
+	uint64_t version; /* the version of the stream's state that it was last sent */
+	uint64_t next;    /* the seq of its next audit log line; 0 if not chosen yet */
+	uint64_t commits; /* the value of the global `commits` when it connected */
 	uint64_t notice;  /* the number of the next notice for it */
 	bool ended;
 	char *batch;
@@ -45,7 +46,7 @@ static struct {
 	atomic_int clients;
 } streams[STREAMS] = {{.changed = PTHREAD_COND_INITIALIZER}, {.changed = PTHREAD_COND_INITIALIZER},
 	{.changed = PTHREAD_COND_INITIALIZER}};
-static char *ring[LINES_KEPT]; /* by seq */
+static char *ring[LINES_KEPT]; /* audit log lines, indexed by seq modulo LINES_KEPT */
 static uint64_t first, end;    /* the ring has each seq from `first` to before `end` */
 static char notices[NOTICES_KEPT][EVENTS_NOTICE_SIZE];
 static _Atomic uint64_t notice_count, commits;
@@ -110,7 +111,8 @@ static void write_missed(FILE *out, uint64_t count)
 
 static void write_lines(struct client *client, FILE *out)
 {
-	/* An id that is still ahead of an up-to-date node comes from an earlier playground. */
+	/* A client without a position starts with the latest lines. So does a client whose position is still beyond
+	 * this node's log after several commits, since its event id must come from an earlier playground. */
 	if (!client->next ||
 		(end && client->next > end && commits - client->commits >= COMMITS_TO_CATCH_UP))
 		client->next = end - first > LINES_AT_FIRST ? end - LINES_AT_FIRST : first;
@@ -133,7 +135,8 @@ static void write_notices(struct client *client, FILE *out)
 		fprintf(out, "data: %s\n\n", notices[client->notice % NOTICES_KEPT]);
 }
 
-/* Writes what the client has not seen. Returns false if there is nothing. Needs the mutex. */
+/* Writes the events that the client has not been sent yet to `out`. Returns false if `out` is still empty. The caller
+ * holds the mutex. */
 static bool write_news(struct client *client, FILE *out)
 {
 	if (client->stream == STREAM_REPLICATION) {
@@ -173,7 +176,8 @@ static bool next_batch(struct client *client)
 	return fclose(out) == 0 && !failed && client->batch;
 }
 
-/* Runs on a worker, while the connection is suspended. */
+/* Waits for the client's next batch of events, checks that the client still has access, and resumes its suspended
+ * connection. Runs on a worker thread. */
 static void client_wait(void *data)
 {
 	struct client *client = data;
@@ -213,7 +217,8 @@ static void client_free(void *data)
 	free(client);
 }
 
-/* Returns the endless response of a new client, or NULL if there is no room for one. */
+/* Creates a client of `stream`, and returns the HTTP response that streams its events. Returns NULL if the stream has
+ * too many clients, or if memory ran out. */
 static struct MHD_Response *client_new(
 	const struct http_request *request, enum stream stream, uint64_t next)
 {
@@ -236,7 +241,8 @@ static struct MHD_Response *client_new(
 	return response;
 }
 
-/* Without this limit the kernel would keep megabytes of old events for each slow client. */
+/* Limits the send buffer of the request's socket. Otherwise the kernel would keep megabytes of old events for each slow
+ * client. */
 static void limit_buffer(struct http_request *request)
 {
 	const union MHD_ConnectionInfo *info =

@@ -17,11 +17,12 @@
 #include "base/system.h"
 #include "shell_line.h"
 
-/* Jobs that a request waits for have places of their own, so holders cannot crowd them out. */
+/* The first BACKGROUND_MAX entries of `jobs` are for background commands. The rest are for commands that a request
+ * waits for, so background commands that hold locks cannot crowd those out. */
 enum { BACKGROUND_MAX = 64, JOBS_MAX = BACKGROUND_MAX + 8, OUTPUT_SIZE = 8192 };
 
 static struct job {
-	pid_t pid; /* also its id; 0 if the place is unused */
+	pid_t pid; /* also the job's id; 0 if the entry is unused */
 	int output, code;
 	bool running, awaited;
 	bool quiet; /* its standard error is dropped */
@@ -75,7 +76,8 @@ cJSON *job_describe(const struct web_options *options, const char *const argv[],
 	return json;
 }
 
-/* Returns 0 or an errno. */
+/* Spawns the command `argv` with a minimal environment, and with its output going to `job->output`. Returns 0 or an
+ * errno. */
 static int spawn(struct job *job, const struct web_options *options, const char *const argv[])
 {
 	char home[] = "HOME=/nonexistent"; /* so `lokt why` shows no visitor a job's output */
@@ -119,7 +121,9 @@ static bool runs(struct job *job)
 	return job->running;
 }
 
-/* Empties a place and returns it, or returns NULL. Places take turns, so a result stays long. */
+/* Clears and returns an entry of `jobs` that is not in use, or returns NULL if there is none. `wait` selects the
+ * entries for commands that a request waits for. The entries are reused in turn, so that the result of a finished job
+ * stays available for long. */
 static struct job *place_take(bool wait)
 {
 	static unsigned turns[2];
@@ -154,7 +158,7 @@ static cJSON *report(struct job *job)
 	return json;
 }
 
-/* Returns 0 or an errno. */
+/* Creates the in-memory file for the job's output, and starts the command `argv`. Returns 0 or an errno. */
 static int start(struct job *job, const struct web_options *options, const char *const argv[])
 {
 	int error;

@@ -1,4 +1,5 @@
-/* Handles the HTTP requests below /_playground/jobs, which show the board of jobs and acknowledge their trouble. */
+/* Handles the HTTP requests below /_playground/jobs, which show the `lokt jobs` table and acknowledge that a job has
+ * failed or is overdue. */
 #include <errno.h>
 #include <stdlib.h>
 

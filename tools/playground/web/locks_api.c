@@ -29,7 +29,9 @@ static const char *entry_path(struct http_request *request, const char *folder, 
 	return path + strlen(mount) + 1;
 }
 
-/* A mount outside its cluster has lost its own holds, and no longer learns of the others. */
+/* Replies with the locks and freezes in the mount's status.json. If the mount has dropped out of its cluster, replies
+ * with empty lists marked "stale", because the mount has lost its own locks and no longer learns of those of other
+ * nodes. */
 static void list(struct http_request *request)
 {
 	cJSON *status = action_status(request, "cannot list the locks"), *json;

@@ -23,7 +23,8 @@ static bool open_folder(const char *base, const char *rest)
 	return folder >= 0;
 }
 
-/* A build directory has a link to the checkout's page. An installation may have been moved. */
+/* Opens the folder with the web page's files. It first looks relative to the program, because a build directory has a
+ * link `page` to the source tree's folder, and an installation may have been moved. Then it tries PAGE_FOLDER. */
 static bool find_folder(void)
 {
 	char program[PATH_MAX] = "";

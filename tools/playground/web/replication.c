@@ -18,8 +18,8 @@ enum { PERIOD_US = 500000, STALE_US = 2 * PERIOD_US };
 
 static _Atomic int64_t latency_us, valid_until_us;
 
-/* Renews a lock that has no holder. The cluster commits the request before it refuses it, so this
- * times one commit without changing anything or adding to the audit log. */
+/* Measures the latency of one commit, by asking to renew a lock that has no holder. The cluster commits the request
+ * before it refuses it, so this changes nothing and adds nothing to the audit log. */
 static void time_commit(const char *path)
 {
 	static const char command[] = "playground.latency\n";
@@ -47,7 +47,8 @@ static void *measure(void *mount)
 	return NULL;
 }
 
-/* Never touches the mount, so the figures keep coming while that hangs. */
+/* Runs the thread that publishes the "stats" event, with the rate of operations and the latency of a commit. It never
+ * touches the mount, so the figures keep coming while the mount hangs. */
 static void *report(void *unused)
 {
 	for (int64_t before = monotonic_us(), now;; before = now) {

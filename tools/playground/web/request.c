@@ -13,7 +13,8 @@ static bool is_utf8(const char *text)
 	return utf8_length(text) >= 0;
 }
 
-/* cJSON silently ends a string at \u0000, and at \u without four hexadecimal digits. */
+/* Returns true if `json` contains \u0000, or \u without four hexadecimal digits. cJSON would silently end the string
+ * there. */
 static bool has_bad_escape(const char *json)
 {
 	for (const char *at = json; (at = strchr(at, '\\')) && at[1]; at += 2)

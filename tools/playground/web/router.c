@@ -28,7 +28,9 @@ void router_each(void (*visit)(void *data, const struct http_route *route), void
 			visit(data, route);
 }
 
-/* Only the modules that use the mount are behind the breaker, so a node can still be restarted. */
+/* Calls the route's handler if the caller's role allows it. The modules for items, locks, jobs and logins need the
+ * mount, so their requests must also pass the circuit breaker. The others skip it, so that a node whose mount hangs can
+ * still be restarted. */
 static void run(struct http_request *request, const struct http_module *module,
 	const struct http_route *route)
 {
@@ -58,7 +60,8 @@ static bool match(const char *pattern, struct http_request *request)
 	return true;
 }
 
-/* Runs the route. Without one, returns false and lists the path's methods in `others`. */
+/* Runs the route that matches the request's path and `method`, and returns true. If there is none, returns false and
+ * lists in `others` the methods that the path does accept. */
 static bool dispatch(struct http_request *request, const char *method, char *others, size_t room)
 {
 	for (int i = 0; modules[i]; i++) {

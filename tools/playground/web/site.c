@@ -31,7 +31,8 @@ void site_start(const struct web_options *options)
 	}
 }
 
-/* Returns true if `text` is an allowed origin without its first `skip` characters. */
+/* Returns true if `text` equals one of the allowed origins. The first `skip` characters of each origin are ignored, so
+ * that a Host header can be compared without the scheme. */
 static bool is_ours(const char *text, size_t skip)
 {
 	for (int i = 0; i < origin_count; i++)
@@ -40,7 +41,8 @@ static bool is_ours(const char *text, size_t skip)
 	return false;
 }
 
-/* Browsers send no Origin for images, scripts and links. Other sites may only link to the page. */
+/* Returns true if another site caused the request, other than by a link to the page at "/". It checks the Sec-Fetch
+ * headers, because browsers send no Origin header for images, scripts and links. */
 static bool is_embedded(const struct http_request *request)
 {
 	const char *site = http_header(request, "Sec-Fetch-Site");

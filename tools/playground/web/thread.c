@@ -7,7 +7,7 @@
 #include <string.h>
 
 struct worker {
-	struct worker *next; /* among the idle ones */
+	struct worker *next; /* the next worker in the list `idle` */
 	sem_t wake;
 	void (*run)(void *data);
 	void *data;

@@ -52,7 +52,8 @@ static void handle(void *data)
 	http_finish(request);
 }
 
-/* The connection is suspended until the request has its reply. Then the library calls again. */
+/* On the first call, suspends the connection and starts handling the request. libmicrohttpd calls back once
+ * http_finish() has resumed the connection, and this function then queues the reply. */
 static enum MHD_Result answer(struct http_request *request)
 {
 	if (request->begun)
@@ -79,8 +80,9 @@ static enum MHD_Result begin(struct http_request *request)
 	return answer(request);
 }
 
-/* Runs once after the headers, once for each piece of the body, and then until there is a reply. The first call after the
- * body does nothing, so that the library stops reading. Otherwise it drops a client that has shut down its sending side. */
+/* Receives a request from libmicrohttpd, which calls this function once after the headers, once for each piece of the
+ * body, and then until there is a reply. The first call after the body only marks the request as complete, so that the
+ * library stops reading. Otherwise the library would drop a client that has shut down its sending side. */
 static enum MHD_Result on_request(void *options, struct MHD_Connection *connection,
 	const char *path, const char *method, const char *version, const char *data, size_t *size,
 	void **state)
@@ -134,7 +136,8 @@ static void on_connection(void *unused, struct MHD_Connection *connection, void 
 	shutdown(info->connect_fd, SHUT_RDWR);
 }
 
-/* %00 would silently cut the text short. It becomes a byte that request_parse() refuses. */
+/* Decodes the %XX escapes in a part of the URL. %00 would silently cut the text short, so in that case the first byte
+ * is replaced by 0xff, which request_parse() refuses as invalid UTF-8. */
 static size_t unescape(void *unused, struct MHD_Connection *connection, char *text)
 {
 	size_t length = MHD_http_unescape(text);
@@ -165,7 +168,8 @@ static int listen_on(uint32_t host, int port)
 	return -1;
 }
 
-/* One thread reads and writes all connections. It uses poll, where suspending one costs no system call. */
+/* Starts libmicrohttpd on the listening socket `fd`. One thread reads and writes all of that socket's connections. It
+ * uses poll(2), with which suspending a connection costs no system call. Returns false after a message. */
 static bool serve(const struct web_options *options, int fd)
 {
 	if (MHD_start_daemon(MHD_USE_POLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL,
