@@ -26,7 +26,8 @@ const char *tree_split(const char *path, char folder[PATH_MAX])
 	return slash ? slash + 1 : path;
 }
 
-/* Opens a name in `folder`, which it closes. Returns -1 with errno set. */
+/* Opens `name` in the folder with the descriptor `folder`, and closes that descriptor. Returns the new descriptor, or
+ * -1 with errno set: EXDEV if `name` is on another file system. */
 static int name_open(int folder, const char *name, int flags)
 {
 	struct stat outer, inner;
@@ -61,7 +62,8 @@ static int path_open(int root, const char *path, int flags)
 	return folder < 0 ? -1 : name_open(folder, *name ? name : ".", flags);
 }
 
-/* The attributes come from the same descriptor, or a user could claim a file that replaces its own. */
+/* Reads a regular file into file::data. Returns 0 or an errno. file::stat is read again from the same descriptor: if
+ * the file was replaced meanwhile, the first file's owner must not get the contents of the second. */
 static int contents_load(int root, struct file *file)
 {
 	const int fd = path_open(root, file->path, O_RDONLY | O_NONBLOCK);
@@ -112,7 +114,8 @@ int tree_load(int root, struct file *file, bool whole)
 	return err;
 }
 
-/* Returns false after a message if an error ends the listing. A file may be removed meanwhile. */
+/* Returns true if the listing can go on despite `err`, and false after a message otherwise. ENOENT is ignored, because
+ * a user may remove a file meanwhile. Unless `whole` is true, all errors are ignored. */
 static bool error_bear(int err, const char *path, bool whole)
 {
 	if (!err || err == ENOENT || !whole)

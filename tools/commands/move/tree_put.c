@@ -30,7 +30,7 @@ static void draft_remove(int root, const char *name)
 		unlinkat(root, name, AT_REMOVEDIR);
 }
 
-/* Removes the drafts of imports that were interrupted. */
+/* Removes the temporary files that interrupted imports have left behind. */
 static void drafts_remove(int root)
 {
 	const int fd = openat(root, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -57,8 +57,8 @@ static bool contents_write(int fd, const struct text *data)
 	return true;
 }
 
-/* Fills an open file or folder, and closes it. The owner comes first, so that the contents count towards its limit.
- * Returns 0 or an errno. */
+/* Gives the open file or folder `fd` the owner, contents, mode and times of `file`, and closes it. The owner is set
+ * first, so that the contents count towards that user's storage limit. Returns 0 or an errno. */
 static int draft_fill(int fd, const struct file *file)
 {
 	const struct timespec times[] = {file->stat.st_atim, file->stat.st_mtim};
@@ -132,7 +132,8 @@ static int file_put(int root, const struct file *file)
 	return err;
 }
 
-/* Gives a folder its mode and its times, which the names in it have changed. */
+/* Sets a folder's final mode and times, and returns 0 or an errno. This comes last, because creating files in the
+ * folder changes its times. */
 static int folder_finish(int root, const struct file *file)
 {
 	const struct timespec times[] = {file->stat.st_atim, file->stat.st_mtim};

@@ -23,7 +23,7 @@ static void spans_collect(struct axis *axis, const struct recent_runs *recent)
 	for (size_t i = 0; i < recent->count; i++) {
 		struct span span = axis_span(&recent->shown[i]->run);
 
-		if (recent->shown[i]->run.state == RUN_REFUSED) { /* the first, and the last */
+		if (recent->shown[i]->run.state == RUN_REFUSED) { /* first and last refusal */
 			axis->spans[count++] =
 				(struct span){span.from_ms, recent->shown[i]->run.at_ms};
 			span.from_ms = span.to_ms;
@@ -42,7 +42,8 @@ static void spans_collect(struct axis *axis, const struct recent_runs *recent)
 	}
 }
 
-/* Returns the time from the beginning to `ms`, less the idle time that is left out. */
+/* Returns the time from the start of the axis to `ms`. Each idle period between two runs counts as at most one column's
+ * time (axis::unit_ms). */
 static int64_t offset_of(const struct axis *axis, int64_t ms)
 {
 	int64_t offset = ms - axis->spans[0].from_ms;

@@ -33,7 +33,8 @@ void cell_duration(char out[CELL_TEXT], int64_t ms)
 		snprintf(out, CELL_TEXT, "%" PRId64 "%c", whole, units[i].letter);
 }
 
-/* Prints at most `width` columns of a text. Returns how many they are. */
+/* Prints `text` in at most `width` screen columns, and ends it with '~' if it had to be cut. Returns the number of
+ * columns printed. */
 static int cut_print(const char *text, int width)
 {
 	const bool cut = (int)text_width(text) > width;

@@ -50,10 +50,11 @@ struct row {
 	char name[SPELLING_ROOM];
 	char text[FIGURES][MAX(CELL_TEXT, RUN_WORD)]; /* from GRANTS on */
 	const struct run *last;
-	bool open; /* it has a '+' */
+	bool open; /* true if a MAX cell ends in '+' */
 };
 
-/* Writes three durations from the column `first` on, and a '+' behind the longest if that has not ended. */
+/* Writes the P50, P95 and MAX of `histogram` into the three cells from `first` on. MAX gets a '+' if the longest wait
+ * or hold has not ended yet. */
 static void histogram_write(struct row *row, enum figure first, const struct histogram *histogram)
 {
 	static const unsigned percents[] = {50, 95, 100};
@@ -73,7 +74,8 @@ static void histogram_write(struct row *row, enum figure first, const struct his
 	row->open |= open;
 }
 
-/* Writes the row of that number. The one behind the tally's last is that of the others. */
+/* Fills `row` with the texts for the tally's row `number`. The number after the tally's last row stands for "(others)",
+ * the sum of the locks that have no row of their own. */
 static void row_write(struct row *row, const struct stats_query *query, size_t number)
 {
 	const struct tally *tally = &query->tally;
@@ -121,7 +123,7 @@ static size_t span_width(const size_t widths[FIGURES], enum figure first, enum f
 	return width;
 }
 
-/* Leaves the names only the room that the figures do not need. */
+/* Narrows the NAME column so that the table fits into `room` screen columns, but not below the width of its heading. */
 static void names_narrow(size_t widths[FIGURES], size_t room)
 {
 	const size_t figures = span_width(widths, GRANTS, OUTCOME);

@@ -68,21 +68,23 @@ static const struct verdict *run_judge(const struct run *run)
 	return run_failed(run) ? &failed : &untold;
 }
 
-/* A later run may have ended in a gap. */
+/* Returns the verdict on the job's last logged run. If the log has a gap after that run, the verdict is "incomplete",
+ * because a later run may have ended in the gap. */
 static const struct verdict *last_judge(
 	const struct health_check *check, const struct coverage *log)
 {
 	return log->broken || log->gaps > check->gaps ? &gap : run_judge(&check->last);
 }
 
-/* Returns true if the log has the whole period, or is whole from its first line. */
+/* Returns true if the log has no gap since `from_ms`, or still has every line that was ever logged. */
 static bool log_covers(const struct coverage *log, int64_t from_ms)
 {
 	return !log->broken && (log->complete_ms <= from_ms || (log->first_seq <= 1 && !log->gaps));
 }
 
-/* Judges the last `within_ms`. One success is proof, unless it is dated more than that far ahead. To prove that no run
- * has succeeded, the log or the records must have `covered` the whole period. */
+/* Returns the verdict for --within: whether a run has succeeded in the last `within_ms`. One success is enough, unless
+ * its time lies more than `within_ms` in the future. Without a success, the verdict is "incomplete" unless `covered`
+ * says that the log or jobs.json covers the whole period. */
 static const struct verdict *period_judge(
 	const struct health_check *check, bool covered, int64_t now_ms, int64_t within_ms)
 {
@@ -97,7 +99,8 @@ static const struct verdict *period_judge(
 	return check->untold_ms && check->untold_ms >= from_ms ? &untold : &overdue;
 }
 
-/* Returns true if no run has ended, nor has one lasted the whole period. */
+/* Returns true if the job is too new to judge: no run has ended, and no current run has lasted for all of `within_ms`
+ * (0 without --within). */
 static bool is_new(const struct health_check *check, int64_t within_ms)
 {
 	return !check->last.token && (!within_ms || check->held_ms < within_ms);
@@ -124,7 +127,8 @@ bool health_check_is_open(const struct health_check *check)
 	return check->verdict == &never || check->verdict == &gap;
 }
 
-/* Where both have the same run, the log has more about it. */
+/* Merges the job's runs from jobs.json (`summary`) into `check`. If the log has the same last run, the log's version is
+ * kept, because it has more details. */
 static void job_summary_merge(struct health_check *check, const struct job_summary *summary)
 {
 	if (summary->last.token != check->last.token &&

@@ -14,7 +14,8 @@ static uint64_t bucket_floor(uint64_t ms)
 	return excess > 0 ? ms >> excess << excess : ms;
 }
 
-/* Returns the index of the first bucket that reaches `floor`. */
+/* Returns the index of the first bucket whose largest value is at least `floor`, or histogram::used if there is
+ * none. */
 static uint32_t bucket_seek(const struct histogram *histogram, uint64_t floor)
 {
 	uint32_t low = 0, high = histogram->used;

@@ -10,8 +10,8 @@
 
 struct known_hold {
 	uint64_t token;
-	uint32_t outcome; /* the early one, or OUTCOME_NONE */
-	bool job;         /* it is no plain lease */
+	uint32_t outcome; /* reported before the hold ended, or OUTCOME_NONE */
+	bool job;         /* true unless the log shows that the hold is a lease */
 };
 
 static int token_compare(const void *left, const void *right)
@@ -29,7 +29,8 @@ static struct known_hold *hold_find(const struct holds *holds, uint64_t token)
 	return found ? *found : NULL;
 }
 
-/* Notes a grant or an early outcome. `hold` is NULL if it is not known yet. Returns false if there is no memory. */
+/* Remembers a hold's grant, or an outcome that was reported before the hold ended. `hold` is the hold's entry, or NULL
+ * if it has none yet. Returns false if there is no memory. */
 static bool hold_keep(struct holds *holds, struct known_hold *hold, const struct run *run)
 {
 	const struct known_hold news = {run->token, run->outcome, !run->lease};
@@ -47,7 +48,9 @@ static bool hold_keep(struct holds *holds, struct known_hold *hold, const struct
 	return false;
 }
 
-/* The line that ends a hold does not say if it was a plain lease, which is no job. */
+/* Returns true if `end` shows that a job lost its lock: the hold expired or was broken, or its host went down. An
+ * ordinary lease is not a job, so its expiry or break is no loss. The line that ends a hold does not say whether it was
+ * such a lease, so this looks at the grant (`hold`) and at the owner label. */
 static bool is_lost(const struct run *end, const struct known_hold *hold)
 {
 	if (end->state == RUN_EXPIRED || end->state == RUN_BROKEN)
@@ -55,7 +58,8 @@ static bool is_lost(const struct run *end, const struct known_hold *hold)
 	return strcmp(end->reason, "gone") == 0 || strcmp(end->reason, "reboot") == 0;
 }
 
-/* `hold` is NULL if the log has no earlier line of it. An early success stands unless the end reports a failure. */
+/* Completes `end`, the end of a hold, from the hold's earlier log lines. `hold` is NULL if there are none. A success
+ * that was reported earlier remains the outcome, unless `end` has an outcome of its own or the lock was lost. */
 static void end_complete(struct run *end, const struct known_hold *hold)
 {
 	const uint32_t early = hold ? hold->outcome : OUTCOME_NONE;

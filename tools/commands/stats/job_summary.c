@@ -9,7 +9,8 @@
 #include "client/records.h"
 #include "core/base/outcome.h"
 
-#define KEPT_MS (30LL * 24 * 3600 * 1000) /* a record without a watch, after its last run */
+/* How long the daemon keeps the record of a job that is not watched, after its last run. */
+#define KEPT_MS (30LL * 24 * 3600 * 1000)
 
 static enum run_state state_of(const cJSON *last)
 {
@@ -45,7 +46,8 @@ static void run_fill(struct run *run, const cJSON *last, bool cluster)
 	snprintf(run->host, sizeof(run->host), "%s", cluster ? json_text(last, "host") : "");
 }
 
-/* Returns the earliest time at which a record is known to have existed. It has had each run of its job since. */
+/* Returns the earliest time at which a job's record is known to have existed, or INT64_MAX. Every run of the job since
+ * then has updated the record. */
 static int64_t record_since_ms(const cJSON *record)
 {
 	const int64_t times[] = {record_time_ms(record, "last_success_ts"),
@@ -59,7 +61,8 @@ static int64_t record_since_ms(const cJSON *record)
 	return since_ms;
 }
 
-/* A record has only the time of its last run. So an earlier one without an outcome may have ended just before it. */
+/* Adds one record of jobs.json to `summary`. The record does not say when an earlier run without an outcome ended, so
+ * job_summary::untold_ms gets the end of the last run, which is the latest possible time. */
 static void record_add(struct job_summary *summary, const cJSON *record, bool cluster)
 {
 	const cJSON *last = json_object(record, "last");
@@ -75,8 +78,8 @@ static void record_add(struct job_summary *summary, const cJSON *record, bool cl
 	summary->success_ms = MAX(summary->success_ms, record_time_ms(record, "last_success_ts"));
 }
 
-/* A declared watch has the runs of all users, and does not know whose they were. Its record comes last, so a user's own
- * wins for the same run. */
+/* The record of a declared watch has the runs of all users, but does not say who ran them. It comes after the users'
+ * own records in jobs.json, so if both have the same run, the summary keeps the version that names the user. */
 void job_summary_make(struct job_summary *summary, const cJSON *records, const char *name,
 	int64_t uid, bool cluster)
 {
@@ -98,7 +101,7 @@ void job_summary_make(struct job_summary *summary, const cJSON *records, const c
 	}
 	if (!summary->whole_ms)
 		summary->whole_ms = INT64_MAX;
-	if (uid == JOB_SUMMARY_ANYBODY) /* another user's record may have gone */
+	if (uid == JOB_SUMMARY_ANYBODY) /* another user's record may have expired */
 		summary->whole_ms =
 			MAX(summary->whole_ms, record_time_ms(records, "now") - KEPT_MS);
 	summary->whole_ms = MIN(summary->whole_ms, declared_ms);

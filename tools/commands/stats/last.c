@@ -26,8 +26,11 @@ struct last_options {
 	int64_t within_ms;
 	bool json, metrics;
 	struct health_check *names;
-	size_t count, logged; /* of `names`, and of those that the log has had so far */
-	struct known known;   /* names of the log, while one of `names` is not among them */
+	/* `count` is the length of `names`, and `logged` is how many of them were seen in the log or the status so
+	 * far. */
+	size_t count, logged;
+	/* Other lock names, for spelling suggestions. They are collected until all of `names` have been seen. */
+	struct known known;
 	struct stats_query query;
 	enum currency currency;
 	cJSON *records; /* jobs.json, once a name has needed it; owned */
@@ -41,7 +44,8 @@ static struct health_check *name_find(const struct last_options *options, const 
 	return NULL;
 }
 
-/* Returns CODE_OK, or the exit code after a message. A name counts once, since Prometheus refuses a repeated sample. */
+/* Checks the command line, and fills in last_options::names. Returns CODE_OK, or the exit code after a message. A
+ * repeated NAME is listed once, since Prometheus refuses a repeated sample. */
 static int last_options_check(struct last_options *options, struct args *args)
 {
 	if (options->within_ms && !within_take(args, options->where, &options->within_ms))
@@ -94,7 +98,8 @@ static bool last_options_parse(struct last_options *options, int argc, char **ar
 		(*code = last_options_check(options, &args)) == CODE_OK;
 }
 
-/* Notes a name of the log. `check` is NULL unless it was asked for. */
+/* Records that the lock `name` occurs in the log or the status. `check` is NULL if the user did not ask about that
+ * lock; the name is then kept for spelling suggestions. */
 static void name_note(struct last_options *options, struct health_check *check, const char *name)
 {
 	if (check && !check->logged) {
@@ -113,7 +118,8 @@ static void unknown_say(struct last_options *options)
 				options->names[i].name);
 }
 
-/* Returns jobs.json. An older daemon has none, and the log's verdict then stays. */
+/* Returns the parsed jobs.json, which is read on first use. An older daemon has no such file; the result is then NULL,
+ * and the verdict rests on the log alone. */
 static const cJSON *records_get(struct last_options *options)
 {
 	if (!options->records)
@@ -121,7 +127,8 @@ static const cJSON *records_get(struct last_options *options)
 	return options->records;
 }
 
-/* If the log has lost a run's grant, its end does not show whether it was a job, nor how its command ended. */
+/* Adds a run to `check`. If the log no longer has the run's grant, the line that ends the hold may not show whether it
+ * was a job, or how its command ended. The outcome is then looked up in jobs.json. */
 static void run_add(struct last_options *options, struct health_check *check, const struct run *run)
 {
 	struct run known = *run;
@@ -143,7 +150,8 @@ static void run_see(const char *name, const struct run *run, void *data)
 		run_add(options, check, run);
 }
 
-/* Reads the runs. Returns false after a message if the newest may be missing. */
+/* Finds the mount, and reads the runs from its log and status. Returns false after a message if the newest runs may be
+ * missing. */
 static bool runs_read(struct last_options *options)
 {
 	struct stats_query *query = &options->query;
@@ -157,7 +165,7 @@ static bool runs_read(struct last_options *options)
 	options->currency = cluster_confirm(mount, options->names->name);
 	const int err = stats_query_run(query);
 
-	cJSON_Delete(options->records); /* they may be older than the end of the log */
+	cJSON_Delete(options->records); /* jobs.json may be older than the end of the log */
 	options->records = NULL;
 	tally_finish(&query->tally);
 	if (err)
@@ -192,7 +200,7 @@ static int command_execute(struct last_options *options)
 			health_check_backdate(one, records_get(options));
 		health_check_judge(one, &options->query, options->within_ms, current);
 		if (health_check_is_open(one) &&
-			!options->owner) /* a record mixes its user's labels */
+			!options->owner) /* jobs.json does not separate owner labels */
 			records_ask(options, one);
 		if (one->verdict->code != CODE_OK && code != CODE_HELD && !options->metrics)
 			code = one->verdict->code;

@@ -63,7 +63,8 @@ static void group_read(struct scan *scan, struct run *run)
 	}
 }
 
-/* Reads the value of `key` if it is a text. Returns false for any other key. */
+/* Reads the value of the member `key` into `run`, if it is one of the text members that `run` needs. Returns false for
+ * any other key. */
 static bool text_member_read(struct scan *scan, const char *key, struct run *run)
 {
 	char word[RUN_WORD];
@@ -94,7 +95,8 @@ static bool text_member_read(struct scan *scan, const char *key, struct run *run
 	return true;
 }
 
-/* Does the same for numbers and times. */
+/* Reads the value of the member `key` into `run`, if it is one of the numbers or times that `run` needs. Returns false
+ * for any other key. */
 static bool number_member_read(struct scan *scan, const char *key, struct run *run)
 {
 	if (is(key, "token"))
@@ -122,7 +124,8 @@ static bool number_member_read(struct scan *scan, const char *key, struct run *r
 	return true;
 }
 
-/* Reads the members after "event". Only the hashes follow "prev". */
+/* Reads the members after "event" into `run`. It stops at "prev", because only the log's hashes remain from there
+ * on. */
 static void members_read(struct scan *scan, struct run *run)
 {
 	bool clustered = false, cooling = false;
@@ -153,7 +156,8 @@ static void key_expect(struct scan *scan, const char *wanted)
 		scan->bad = true;
 }
 
-/* Returns true if the line says that earlier lines are damaged, or went with a state directory or in a restore. */
+/* Returns true if the log line `text` reports that earlier lines are damaged, or were lost with a state directory or by
+ * a restore from a backup. */
 static bool is_loss(const char *event, const char *text)
 {
 	if (is(event, "token-jump") || is(event, "recover"))
@@ -186,7 +190,8 @@ enum line_kind line_read(struct line *line, const char *text, size_t len)
 		members_read(&scan, &line->run);
 		if (scan.bad)
 			return LINE_BAD;
-		/* No request for a lock is refused for this reason: only an unlock, a renewal or a freeze. */
+		/* Skip refusals for the reason "permission". They concern an unlock, a renewal or a freeze, never a
+		 * request for a lock. */
 		return *line->run.names && !is(line->run.reason, "permission") ? LINE_RUN
 									       : LINE_OTHER;
 	}

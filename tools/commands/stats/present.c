@@ -22,7 +22,7 @@ static int64_t time_of(const cJSON *item, const char *key, int64_t otherwise)
 	return moment_parse(json_text(item, key), MOMENT_LAST, &ms) ? ms : otherwise;
 }
 
-/* Sets what holders, waiters and freezes have in common. */
+/* Initializes `run` from `item`, with the members that holders, waiters and freezes have in common. */
 static void run_fill(struct run *run, enum run_state state, const cJSON *item)
 {
 	*run = (struct run){.state = state,

@@ -4,7 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Makes the entry of a run. `fresh`: its `at_ms` is the time of this report, so an earlier time means a step of the clock. */
+/* Returns a new timeline entry for `run`. `fresh` is true if run::at_ms is the time of the event just read. If that
+ * time is before the previous one, the clock was set back, and the step is added to recent_runs::stepped_ms. */
 static struct recent_run entry_make(struct recent_runs *recent, const struct run *run, bool fresh)
 {
 	if (fresh && run->at_ms < recent->latest_ms)
@@ -16,7 +17,7 @@ static struct recent_run entry_make(struct recent_runs *recent, const struct run
 		++recent->orders, *run};
 }
 
-/* Returns the entry that `run` is a later report of, or NULL. */
+/* Returns the pending entry for the same hold or freeze as `run`, or NULL. */
 static struct recent_run *pending_find(struct recent_runs *recent, const struct run *run)
 {
 	for (size_t i = 0; i < recent->npending; i++) {
@@ -31,7 +32,8 @@ static struct recent_run *pending_find(struct recent_runs *recent, const struct 
 	return NULL;
 }
 
-/* Adds an entry. If there is no room, it replaces the oldest grant that the status has not confirmed. */
+/* Adds a pending entry for `run`. If the list is full, the entry replaces the oldest grant that status.json has not
+ * confirmed as still held. */
 static void pending_add(struct recent_runs *recent, const struct run *run, bool fresh)
 {
 	struct recent_run *entry = NULL;
@@ -57,7 +59,8 @@ static void ended_add(struct recent_runs *recent, struct recent_run entry)
 	recent->ended[recent->nended++ % RECENT_RUNS_ENDED] = entry;
 }
 
-/* Refusals for one reason share an entry until something else happens. A job that polls would else fill the timeline. */
+/* Adds a refusal. Refusals with the same reason share one entry until something else happens at the lock, because a job
+ * that polls would otherwise fill the timeline. */
 static void refusal_add(struct recent_runs *recent, const struct run *run)
 {
 	for (size_t back = 1; back <= recent->refusals && back <= RECENT_RUNS_ENDED; back++) {
@@ -81,7 +84,8 @@ static void refusal_add(struct recent_runs *recent, const struct run *run)
 	recent->refusals++;
 }
 
-/* Returns how long a freeze lasted that is reported as over at `end_ms`. A daemon that was down reports that late. */
+/* Returns how long a freeze lasted, given that its end was logged at `end_ms`. If the freeze expired earlier, the
+ * expiry counts, because a daemon that was down logs the end late. */
 static int64_t freeze_length(const struct run *freeze, int64_t end_ms)
 {
 	if (freeze->expires_ms && freeze->expires_ms < end_ms)
@@ -89,7 +93,8 @@ static int64_t freeze_length(const struct run *freeze, int64_t end_ms)
 	return end_ms > freeze->at_ms ? end_ms - freeze->at_ms : 0;
 }
 
-/* Ends the entry that `run` reports the end of, or makes one if its beginning was not read. */
+/* Handles the end of a hold or freeze: moves its entry from `pending` to `ended`, or makes a new entry if its beginning
+ * was not read. Drops the run if it ended before --since (`early`), or if its grant was undone. */
 static void end_add(struct recent_runs *recent, const struct run *run, bool early)
 {
 	struct recent_run *entry = pending_find(recent, run);
@@ -111,7 +116,7 @@ static void freeze_add(struct recent_runs *recent, const struct run *run)
 
 	if (!entry) {
 		pending_add(recent, run, true);
-	} else if (entry->run.expires_ms < run->at_ms) { /* its thaw was in a gap */
+	} else if (entry->run.expires_ms < run->at_ms) { /* the log lacks the old freeze's end */
 		*entry = entry_make(recent, run, true);
 	} else {
 		entry->run.expires_ms = run->expires_ms;
@@ -119,7 +124,8 @@ static void freeze_add(struct recent_runs *recent, const struct run *run)
 	}
 }
 
-/* Confirms a hold or a freeze that the status has, or adds one that is older than the log. */
+/* Adds a current hold or freeze from status.json: updates its pending entry, or makes one if the log no longer has its
+ * beginning. Holders beyond RECENT_RUNS_OPEN are left out. */
 static void present_add(struct recent_runs *recent, const struct run *run)
 {
 	struct recent_run *entry = pending_find(recent, run);
@@ -150,7 +156,7 @@ void recent_runs_add(struct recent_runs *recent, const struct run *run, bool ear
 			pending_add(recent, run, true);
 		break;
 	case RUN_GRANTED: pending_add(recent, run, true); break;
-	case RUN_OUTCOME: break; /* the next report of the hold repeats it */
+	case RUN_OUTCOME: break; /* the hold's end or status repeats the outcome */
 	case RUN_FREEZING: freeze_add(recent, run); break;
 	case RUN_HELD:
 	case RUN_FROZEN: present_add(recent, run); break;
@@ -168,7 +174,7 @@ static int order_compare(const void *left, const void *right)
 	return (a->order > b->order) - (a->order < b->order);
 }
 
-/* Shows an entry that is over, in place of the oldest if there are enough. */
+/* Adds a finished run to recent_runs::shown, which keeps only the newest RECENT_RUNS_ENDED of them. */
 static void over_show(struct recent_runs *recent, const struct recent_run *entry)
 {
 	if (recent->count < RECENT_RUNS_ENDED)

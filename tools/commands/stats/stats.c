@@ -60,7 +60,7 @@ static int width_find(void)
 	return wanted > 0 && wanted <= UINT16_MAX ? (int)wanted : WIDTH_DEFAULT;
 }
 
-/* Says from when the figures are complete. */
+/* Prints the period for which the log is complete, and so the figures too. */
 static void coverage_print(const struct coverage *coverage, int64_t since_ms)
 {
 	const bool covered = since_ms > coverage->complete_ms;

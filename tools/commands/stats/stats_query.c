@@ -20,14 +20,14 @@
 
 #define PROGRESS_AFTER_MS 500
 #define PROGRESS_EVERY_MS 100
-#define PROGRESS_LINES 1024 /* between two looks at the clock */
+#define PROGRESS_LINES 1024 /* log lines between two checks of the clock */
 #define PROGRESS_TEXT "lokt: reading the log: "
 
-/* One reading of the log. */
+/* The state of one pass over the audit log. */
 struct pass {
 	struct stats_query *query;
-	uint64_t last_seq;  /* of the line that the status names */
-	const char *last_h; /* its hash, since a restored cluster repeats numbers */
+	uint64_t last_seq;  /* the number of the log's last line, according to status.json */
+	const char *last_h; /* that line's hash, since a restored cluster repeats line numbers */
 	uint64_t lines, bytes, size;
 	int64_t progress_ms; /* when to show the progress next, on CLOCK_MONOTONIC */
 	bool progress_shown;
@@ -68,7 +68,8 @@ static void coverage_note(struct coverage *coverage, const struct line *line, en
 	coverage->last_seq = line->seq;
 }
 
-/* Notes a run at one of its names. `early` is as for recent_runs_add(). */
+/* Passes a run of the lock `name` to the query's callback, if there is one. Otherwise adds the run to the tally and the
+ * timeline, as far as the query asks for that lock. `early` is true if the run's log line is older than --since. */
 static void name_note(
 	struct stats_query *query, const char *name, const struct run *run, bool early)
 {
@@ -98,7 +99,8 @@ static void present_see(const char *name, const struct run *run, void *data)
 	name_note(pass->query, name, &known, false);
 }
 
-/* Returns true if a line is too early to count. The return of a grant counts only if the grant did. */
+/* Returns true if a log line is older than --since, and so is not counted. A line that undoes a grant (run::returned)
+ * is counted only if that grant was counted. */
 static bool line_is_early(const struct stats_query *query, const struct line *line)
 {
 	if (line->run.returned)
@@ -106,7 +108,8 @@ static bool line_is_early(const struct stats_query *query, const struct line *li
 	return line->ts_ms < query->since_ms;
 }
 
-/* Returns false after the line that the status names. */
+/* Processes one line of the log. Returns false if it is the last line according to status.json, so that reading must
+ * stop. */
 static bool line_take(struct pass *pass, const char *text, size_t len)
 {
 	struct line line;
@@ -129,7 +132,7 @@ static bool line_take(struct pass *pass, const char *text, size_t len)
 	return kind == LINE_BAD || line.seq != pass->last_seq || !strstr(text, pass->last_h);
 }
 
-/* Returns 0 or an errno. */
+/* Reads audit.jsonl, and passes its lines to line_take(). Returns 0 or an errno. */
 static int log_read(struct pass *pass)
 {
 	char path[PATH_MAX], *text;
@@ -153,7 +156,8 @@ static int log_read(struct pass *pass)
 	return more;
 }
 
-/* Counts the log, and then the status. Returns 0 or an errno. */
+/* Processes the runs in the log, and then the current holders, waiters and freezes in `status`. Returns 0 or an
+ * errno. */
 static int pass_run(struct stats_query *query, const cJSON *status)
 {
 	struct pass pass = {.query = query,

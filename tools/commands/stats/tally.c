@@ -17,7 +17,8 @@ static void figures_finish(struct figures *figures)
 	*figures = (struct figures){0};
 }
 
-/* The log has grants in order. The end of a run whose grant was not read is ordered by its token. */
+/* Updates figures::last and figures::before from `run`. A grant always becomes the last run, because the log has grants
+ * in order. A run whose grant was not read becomes the last one only if its token is higher. */
 static void last_note(struct figures *figures, const struct run *run)
 {
 	if (run->state == RUN_GRANTED || run->token > figures->last.token) {
@@ -30,7 +31,8 @@ static void last_note(struct figures *figures, const struct run *run)
 	}
 }
 
-/* Takes back a grant that was counted. Its wait stays, since the request did wait. */
+/* Removes a grant that was undone (run::returned) from the figures. Its waiting time stays counted, since the request
+ * did wait. */
 static void grant_uncount(struct figures *figures, const struct run *run)
 {
 	figures->grants -= figures->grants > 0;
@@ -48,7 +50,7 @@ static void refusals_count(struct figures *figures, const struct run *run)
 			figures->refused[i] += run->count;
 }
 
-/* Returns false if there is no memory. */
+/* Counts one event of a run in `figures`. Returns false if there is no memory. */
 static bool figures_add(struct figures *figures, const struct run *run)
 {
 	if (run->returned) {
@@ -113,7 +115,8 @@ static void rows_cut(struct tally *tally, size_t keep)
 	}
 }
 
-/* Returns where a name is counted, or NULL if there is no memory. */
+/* Returns the figures of the lock `name`, and adds a row if it has none. After tally_restart(), a lock without a row
+ * gets tally::others. Returns NULL if there is no memory. */
 static struct figures *figures_get(struct tally *tally, const char *name)
 {
 	struct tree_node *node = tree_find(&tally->index, name);

@@ -28,10 +28,10 @@ static const struct {
 	{'>', "not ended"}, {'?', "end unknown"}};
 
 struct layout {
-	bool dated;               /* some entry is not of today */
+	bool dated;               /* true if some run began on another day than today */
 	int when, who, bar, note; /* widths */
 	struct axis axis;
-	bool used[128]; /* by mark */
+	bool used[128]; /* indexed by character: true if some bar has that mark */
 };
 
 /* Writes a local time. */
@@ -84,7 +84,7 @@ static void width_raise(int *width, const char *text, int most)
 		*width = needed < most ? needed : most;
 }
 
-/* Takes one column from the wider of the two texts, unless both are as narrow as their heads. */
+/* Narrows the wider of the columns WHO and OUTCOME by one character. Neither gets narrower than its heading. */
 static void texts_narrow(struct layout *layout)
 {
 	if (layout->note > layout->who && layout->note > (int)strlen("OUTCOME"))
@@ -118,7 +118,8 @@ static void layout_find(struct layout *layout, const struct stats_query *query, 
 	axis_fit(&layout->axis, &query->recent, layout->bar);
 }
 
-/* A hold ends before the column in which the next begins, but has at least one. */
+/* Writes the bar of one run. A hold leaves out the column in which it ends, so that it does not overlap the next hold,
+ * but it always gets at least one column. */
 static void bar_write(char bar[BAR_MAX + 1], const struct layout *layout, const struct run *run)
 {
 	const int asked = axis_column(&layout->axis, axis_span(run).from_ms);

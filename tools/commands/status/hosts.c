@@ -14,7 +14,8 @@
 
 #define ELDERS 3
 
-/* Counts the "holders" or "waiters" of a host. Leases go by its name, because they outlast sessions. */
+/* Counts the "holders" or "waiters" (`key`) that belong to a host. Leases are matched by the host's name instead of its
+ * session's id, because they outlast sessions. */
 static int claims_count(const cJSON *status, const char *key, const cJSON *host)
 {
 	int count = 0;
@@ -27,7 +28,8 @@ static int claims_count(const cJSON *status, const char *key, const cJSON *host)
 	return count;
 }
 
-/* Returns true if only the elders read the beats of this live host. Its silent_ms is then the age of their last report. */
+/* Returns true if `host` is another live host whose heartbeats only the elders read, the three longest-connected hosts.
+ * Its silent_ms is then the age of the elders' last report, and not of its own last heartbeat. */
 static bool host_beats(const cJSON *cluster, const cJSON *host)
 {
 	const cJSON *other = cJSON_GetObjectItemCaseSensitive(cluster, "hosts")->child;

@@ -32,7 +32,7 @@ enum lock_column {
 	LOCK_COLUMNS
 };
 
-/* Scripts read these. */
+/* The columns when the output is not a terminal. Scripts depend on them. */
 static const struct column piped_columns[LOCK_COLUMNS] = {
 	[LOCK_NAME] = {.head = "NAME"},
 	[LOCK_STATE] = {.head = "STATE"},
@@ -48,7 +48,7 @@ static const struct column piped_columns[LOCK_COLUMNS] = {
 	[LOCK_REASON] = {.head = "REASON", .optional = true},
 };
 
-/* LEFT is also the time of a freeze or a cooldown. */
+/* The columns on a terminal. For a lock without a holder, LEFT shows the time left of its freeze or cooldown. */
 static const struct column shown_columns[LOCK_COLUMNS] = {
 	[LOCK_NAME] = {.head = "NAME"},
 	[LOCK_STATE] = {.head = "STATE"},
@@ -93,7 +93,7 @@ const char *status_process_text(const struct party *party, const char *word)
 	return party->orphan ? "orphan" : "-";
 }
 
-/* The table has this column only while a holder has a slot. */
+/* Fills the SLOT cell, if the holder has slots of a pool. The column is left out if no row fills it. */
 static void cell_slot(struct table *table, const struct party *holder, const char *name)
 {
 	const char *text = numbers_text(holder, name);
@@ -135,7 +135,8 @@ static void holder_cells(struct table *table, const cJSON *item, const char *nam
 		table_cell(table, LOCK_COMMAND, job_command(command, item), NULL);
 }
 
-/* On a terminal the state also says what a cooldown or a pool is. */
+/* Fills the STATE cell. On a terminal, a free lock in a cooldown shows "cooldown", and a pool shows its used slots,
+ * such as "2 of 4". */
 static void cell_state(struct table *table, const struct lock_view *lock)
 {
 	const char *state = lock->state;
@@ -162,7 +163,7 @@ static void lock_cells(struct table *table, const struct lock_view *lock)
 					  : cooldown_next_ms(lock->cooldown));
 }
 
-/* One line for a lock; more below it when several hold. */
+/* Adds a lock's rows to the table: one for each holder, or a single row if it has no holder. */
 static void lock_rows(struct table *table, const struct lock_view *lock, bool cluster)
 {
 	const cJSON *holder =
@@ -177,7 +178,8 @@ static void lock_rows(struct table *table, const struct lock_view *lock, bool cl
 	}
 }
 
-/* Returns true if no table says all about a freeze. */
+/* Returns true if a freeze needs its own line above the table, because it covers many locks, or has a label or a
+ * reason. */
 static bool freeze_needs_line(const cJSON *item)
 {
 	const struct freeze_view freeze = freeze_of(item);
@@ -185,7 +187,7 @@ static bool freeze_needs_line(const cJSON *item)
 	return freeze.wide || *freeze.label || *freeze.reason;
 }
 
-/* Prints what a lock's row on a terminal has no place for. */
+/* Prints a line about the lock's freeze or cooldown, if the lock's row on a terminal cannot show it fully. */
 static void notes_print(const struct lock_view *lock)
 {
 	const cJSON *freeze = json_object(lock->json, "freeze"), *cooldown = lock->cooldown;

@@ -27,8 +27,10 @@
 #define LABEL "  output  "
 #define INDENT "          "
 #define OWN_LOG "; see the job's own log"
-#define HOMELESS "-"  /* from saved_stderr_fetch(), if the caller has no home folder of its own */
-#define SLACK_MS 5000 /* between guard's start of a run and the daemon's */
+/* What saved_stderr_fetch() returns if the caller has no home folder of its own. */
+#define HOMELESS "-"
+/* How far the times that guard saved for a run may differ from the daemon's times. */
+#define SLACK_MS 5000
 
 struct output_query {
 	const struct mount *mount;
@@ -42,14 +44,16 @@ static int64_t start_of(const cJSON *last)
 	return record_time_ms(last, "ended_ts") - json_int(last, "held_ms", 0);
 }
 
-/* Returns when the saved run failed, but no time before its start, since a file server may have a slow clock. */
+/* Returns when the saved run failed, which is when its output was saved. The result is never before the run's start,
+ * although a file server with a slow clock may date the file earlier. */
 static int64_t failure_ms(const struct saved_stderr *saved)
 {
 	return MAX(saved->start_ms, saved->written_ms);
 }
 
-/* The times distinguish the run from one with the same token in an earlier log. The two starts cannot be compared, since
- * `held_ms` leaves out a suspend. */
+/* Returns true if the saved output belongs to the run `last` of jobs.json. The tokens must match and the times must
+ * overlap, because a mount with a new log repeats tokens. The two start times cannot simply be compared, since
+ * `held_ms` leaves out the time for which the machine was suspended. */
 static bool is_of_run(const struct saved_stderr *saved, const cJSON *last)
 {
 	return json_int(last, "token", 0) == (int64_t)saved->token &&
@@ -57,7 +61,8 @@ static bool is_of_run(const struct saved_stderr *saved, const cJSON *last)
 		saved->start_ms <= record_time_ms(last, "ended_ts") + SLACK_MS;
 }
 
-/* Returns true if this is the caller's job, and it has been in trouble ever since the saved run, which is not its last. */
+/* Returns true if `record` is the caller's job, and the job has run again since the saved failure but has not
+ * succeeded, so that it is still in trouble. */
 static bool is_unresolved(
 	const struct saved_stderr *saved, const struct output_query *query, const cJSON *record)
 {
@@ -67,14 +72,17 @@ static bool is_unresolved(
 		record_time_ms(record, "last_success_ts") <= failure_ms(saved);
 }
 
-/* Returns true if a run without an outcome, such as a lease by hand, has followed a failure. */
+/* Returns true if the job has failed since its last success, but its last run has no outcome, as with a lease that was
+ * taken by hand. */
 static bool failed_earlier(const cJSON *record)
 {
 	return json_int(record, "failures", 0) > 0 &&
 		json_is(json_object(record, "last"), "result", "untold");
 }
 
-/* The outcome of a run that still holds the lock may be on its way. */
+/* Returns true if the saved output can be deleted, because it belongs neither to the last run of a watched job nor to
+ * an unresolved failure. The output of a run that still holds the lock is kept, since that run's outcome may not be
+ * recorded yet. */
 static bool is_stale(const struct saved_stderr *saved, const struct output_query *query)
 {
 	json_each(holder, query->reasons->status, "holders")
@@ -88,7 +96,9 @@ static bool is_stale(const struct saved_stderr *saved, const struct output_query
 	return true;
 }
 
-/* For timed_call(): returns the text of the caller's file, or "", or HOMELESS. */
+/* Returns the caller's saved output for the lock, and deletes the cache file if it is stale. Without such a file it
+ * returns "", or HOMELESS if the caller has no home folder. It runs under timed_call(), because a home folder may
+ * hang. */
 static char *saved_stderr_fetch(const void *data)
 {
 	const struct output_query *query = data;
@@ -102,7 +112,7 @@ static char *saved_stderr_fetch(const void *data)
 	return strdup(saved_stderr_has_home() ? "" : HOMELESS);
 }
 
-/* Returns the number of bytes in the first `room` characters of clean text. */
+/* Returns the number of bytes in the first `room` UTF-8 characters of `line`. */
 static int part_len(const char *line, size_t room)
 {
 	int len = 0;
@@ -112,7 +122,8 @@ static int part_len(const char *line, size_t room)
 	return len;
 }
 
-/* The bar keeps a job's words from passing for Lokt's, so each part of a folded line gets one. */
+/* Prints a job's output, wrapped to the terminal's width, with `label` before the first line. Every printed line gets a
+ * "|", so that the job's text cannot be mistaken for Lokt's own. */
 static void lines_print(char *lines, const char *label)
 {
 	const size_t width = output_width(), margin = strlen(INDENT "| ");
@@ -146,7 +157,8 @@ static const char *sink_text(const struct saved_stderr *saved)
 	}
 }
 
-/* Returns false if the sink is the journal, or is not known. `run` names the run, or is "" for the last one. */
+/* Prints where a run's standard error went, and its saved lines. Returns false without printing if it went to the
+ * journal or to an unknown place. `run` is a phrase that identifies the run, or "" for the job's last run. */
 static bool saved_stderr_print(struct saved_stderr *saved, const char *run)
 {
 	const bool only_lines = *saved->lines && !*saved->file;
@@ -166,22 +178,24 @@ static bool saved_stderr_print(struct saved_stderr *saved, const char *run)
 	return true;
 }
 
-/* A command is never folded, so that it can be copied. */
+/* Prints where the output is, and a command that shows it. The command is never wrapped, so that it can be copied. */
 static void command_print(const char *where, const char *command)
 {
 	prose(LABEL "%s; see:\n", where);
 	printf(INDENT "%s\n", command);
 }
 
-/* Returns a command that prints the newest lines first. It asks by time, since the last line of a user's unit may lack the
- * unit's name and its invocation id. A job of root may run steps as other users. */
+/* Returns a journalctl command that prints a run's output, newest lines first. It selects by time, since the last line
+ * of a user's unit may lack the unit's name and its invocation id. It also selects by uid, except for root, whose jobs
+ * may run steps as other users. */
 static const char *journal_command(int64_t from_ms, int64_t until_ms, int64_t uid)
 {
 	return str("journalctl -r -S @%" PRId64 " -U @%" PRId64 "%s _TRANSPORT=stdout",
 		from_ms / 1000, until_ms / 1000 + 2, str_if(uid != 0, " _UID=%" PRId64, uid));
 }
 
-/* Returns the user of the run that has put a job in trouble, or -1. A declared watch has the uid of its owner. */
+/* Returns the uid of the run that has put a job in trouble, or -1. The record of a declared watch has only the uid of
+ * the declaration's owner, so the run is then looked up in the users' own records. */
 static int64_t runner_find(const cJSON *records, const cJSON *record)
 {
 	const int64_t token = json_int(json_object(record, "last"), "token", 0);
@@ -213,7 +227,8 @@ static bool ran_elsewhere(const struct mount *mount, const cJSON *last)
 	return elsewhere;
 }
 
-/* sudo drops LOKT_MOUNT, and wants a # before a number. */
+/* Prints a sudo command that runs `lokt why` as `user`, who can see the output. The command may need --mount, because
+ * sudo drops LOKT_MOUNT. sudo also needs a # before a numeric uid. */
 static void user_point(const struct output_query *query, const char *user)
 {
 	char who[WORD_QUOTED], root[WORD_QUOTED], lokt[WORD_QUOTED];
@@ -227,7 +242,8 @@ static void user_point(const struct output_query *query, const char *user)
 			query->reasons->name));
 }
 
-/* `user` is "" for the caller's own run. */
+/* Prints an ssh command that runs `lokt why` on `host`, where the job ran. `user` is the job's user, or "" if that is
+ * the caller or is unknown. */
 static void host_point(const char *name, const char *host, const char *user)
 {
 	char word[WORD_QUOTED];
@@ -236,7 +252,8 @@ static void host_point(const char *name, const char *host, const char *user)
 	command_print(str("is shown only on %s", host), str("ssh %s lokt why %s", word, name));
 }
 
-/* Says what is known about a run of the caller on this host, of which nothing was kept. */
+/* Prints hints for a run of the caller on this host whose output was not saved: that the home folder is unusable, or
+ * that the journal may have the output. */
 static void absence_print(const struct output_query *query, const cJSON *record)
 {
 	const cJSON *last = json_object(record, "last");

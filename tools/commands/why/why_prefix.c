@@ -18,9 +18,10 @@
 #include "explain/why/reasons.h"
 #include "explain/refusal.h"
 
-#define SHOWN 5 /* names, before "and N more" */
+#define SHOWN 5 /* how many locks are listed before "and N more" */
 
-/* Returns a status for the pattern, which the caller deletes: "name", "state", "declared", "all_freezes" and "locks". */
+/* Builds a status object for all locks that match `pattern`, with the members "name", "state", "declared",
+ * "all_freezes" and "locks". The caller deletes it. */
 static cJSON *status_make(const struct policy *policy, const char *pattern)
 {
 	const cJSON *declared = freeze_is_prefix(pattern) ? policy_declared(policy, pattern) : NULL;
