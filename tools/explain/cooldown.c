@@ -14,7 +14,7 @@
 
 #define NEXT_RUN "next_run_ms"
 
-/* Where the other names of a cooldown are found. */
+/* What cooldown_covers() needs to find all the locks that share a cooldown. */
 struct sources {
 	const struct mount *mount;
 	cJSON *all; /* the status of all names; NULL until it is needed */
@@ -36,7 +36,7 @@ static int64_t run_age_ms(const cJSON *cooldown)
 	return MAX(age_ms, 0);
 }
 
-/* Returns true if the cooldown is on exactly these names, which are joined by '+'. */
+/* Returns true if the locks that share this cooldown are exactly `names`, which are joined by '+'. */
 static bool cooldown_covers(struct sources *sources, const cJSON *cooldown, const char *names)
 {
 	char list[REQUEST_ROOM], *rest = list;

@@ -88,7 +88,7 @@ bool lease_respell(
 	return found;
 }
 
-/* An old daemon says that there is no lease without catching up. */
+/* An old daemon reports ENOENT without first syncing with etcd, so in that case this syncs the host and asks again. */
 bool lease_find(struct lease *lease, const struct mount *mount, const char *names,
 	const char *label, int *err)
 {

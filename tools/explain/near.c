@@ -44,7 +44,8 @@ void known_finish(struct known *known)
 	*known = (struct known){0};
 }
 
-/* Without memory a name is left out, which only costs a note. */
+/* Adds a copy of `name` to the set, unless it is there already or is not a plain lock name. If there is no memory, the
+ * name is left out, which at worst loses a spelling hint. */
 static void name_insert(struct known *known, const char *name)
 {
 	if (tfind(name, &known->tree, name_compare) || !is_plain(name))
@@ -63,7 +64,8 @@ void known_add(struct known *known, const char *name)
 		name_insert(known, name);
 }
 
-/* An older daemon has no folder jobs/. */
+/* Adds up to SOURCE_NAMES names from a folder of the mount. A missing folder is ignored, since an older daemon has no
+ * jobs/. */
 static void folder_add(struct known *known, const struct mount *mount, const char *folder)
 {
 	char path[PATH_MAX];
@@ -77,7 +79,9 @@ static void folder_add(struct known *known, const struct mount *mount, const cha
 	closedir(stream);
 }
 
-/* Asks for this one name, which a long listing may not have reached. A freeze of the whole mount makes no name known. */
+/* Returns true if the lock `name` is in use, frozen, declared or recorded as a job, or if its status cannot be read. It
+ * asks for the name directly, because folder_add() may stop before reaching it. A freeze of the whole mount does not
+ * count. */
 static bool mount_knows(const struct mount *mount, const char *name)
 {
 	cJSON *status = mount_status_read(mount, name);
@@ -90,7 +94,8 @@ static bool mount_knows(const struct mount *mount, const char *name)
 	return knows || records_have(mount, name);
 }
 
-/* Copies up to WORD_MAX letters of a name as word_closer() wants them: in lower case, and with a dash for an underscore. */
+/* Copies the part of `name` from `start` to `end`, at most WORD_MAX characters, for word_closer(): in lower case, and
+ * with a dash for each underscore. */
 static void name_fold(char out[WORD_MAX + 1], const char *name, size_t start, size_t end)
 {
 	size_t len = 0;
@@ -100,7 +105,9 @@ static void name_fold(char out[WORD_MAX + 1], const char *name, size_t start, si
 	out[len] = '\0';
 }
 
-/* word_closer() takes short words, so long names lose what they share at their beginning and their end. */
+/* Returns true if `typed` may be a typo for `name` and their edit distance is below `*distance`, which it then lowers.
+ * word_closer() takes only short words, so long names are first cut by the characters that they share at the start and
+ * the end. */
 static bool name_closer(const char *typed, const char *name, unsigned *distance)
 {
 	size_t start = 0, typed_end = strlen(typed), name_end = strlen(name);
@@ -123,7 +130,8 @@ static bool name_closer(const char *typed, const char *name, unsigned *distance)
 	return word_closer(left, right, distance);
 }
 
-/* twalk_r(3) visits each name once as `postorder` or `leaf`, in their order. */
+/* Records the node's name in the search if it is the closest so far. twalk_r(3) visits each name exactly once as
+ * `postorder` or `leaf`, in sorted order. */
 static void name_visit(const void *node, VISIT visit, void *data)
 {
 	const char *name = *(const char *const *)node;
@@ -165,7 +173,8 @@ void near_say(const struct mount *mount, const char *name)
 	known_finish(&known);
 }
 
-/* Returns true if `job` is `name` plus the suffix of lokt cron. A subcommand may precede the hash, and a host may follow it. */
+/* Returns true if `job` looks like a name that lokt cron made from `name`, such as billing-dcb118 for billing. A
+ * subcommand may precede the hash, and a host name may follow it. */
 static bool is_cron_namesake(const char *job, const char *name)
 {
 	const size_t len = strlen(name);

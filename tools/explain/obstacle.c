@@ -48,7 +48,8 @@ void removed_print(const cJSON *status, const char *indent)
 				indent, obstacle_text(lock));
 }
 
-/* Returns the text after "NAME is" for the first lost lock. */
+/* Describes the first process that lost the lock with this host's session and has not unlocked it, in words that follow
+ * "NAME is". Returns "" if there is none. */
 static const char *lost_text(const cJSON *status)
 {
 	const struct party lost =
@@ -96,7 +97,8 @@ static bool has_size(const struct request *request, int64_t slots)
 	return (uint64_t)slots == (request->slots ? request->slots : 1);
 }
 
-/* Returns the text after "NAME is" if a request does not have the declared size. */
+/* Explains that the request's number of slots differs from the declared one, in words that follow "NAME is". Returns ""
+ * if the numbers agree, or none is declared. */
 static const char *size_text(const cJSON *declared, const struct request *request)
 {
 	const int64_t slots = json_int(declared, "slots", 0);
@@ -115,7 +117,7 @@ static const char *size_text(const cJSON *declared, const struct request *reques
 		todo);
 }
 
-/* Does the same for the size that its present users have. */
+/* Like size_text(), but compares the request with the number of slots that the lock's holder or first waiter uses. */
 static const char *mismatch_text(const struct lock_view *lock, const struct request *request)
 {
 	const cJSON *waiter = cJSON_GetArrayItem(cJSON_GetObjectItem(lock->json, "waiters"), 0);
@@ -129,7 +131,8 @@ static const char *mismatch_text(const struct lock_view *lock, const struct requ
 	return str("in use without --slots, as set by %s; leave it out", claimant_text(&first));
 }
 
-/* Returns why the free slots of a pool do not help a request, if it has any. */
+/* Returns a text that says that a pool has some free slots, but fewer than `take`. Returns "" if that is not the
+ * case. */
 static const char *shortage_text(const struct lock_view *lock, uint64_t take)
 {
 	const int64_t left = lock->holder.json ? lock->holder.slots - lock->used : 0;
@@ -138,8 +141,9 @@ static const char *shortage_text(const struct lock_view *lock, uint64_t take)
 		"%" PRId64 " free is too few for --take %" PRIu64, left, take);
 }
 
-/* Returns the freeze that stops a request and ends last, or NULL. That may be the freeze that the request asks to ignore, if
- * the request was refused as frozen or has nothing else to wait for. Its user then lacks the right to ignore it. */
+/* Returns the freeze that blocks a request, or NULL. Of several, it returns the one that ends last. It returns a freeze
+ * that the request asks to ignore only if the request was refused as frozen (EBUSY) or has nothing else to wait for.
+ * The user then lacks the right to ignore that freeze. */
 static const cJSON *freeze_blame(
 	const struct lock_view *lock, const struct request *request, int err)
 {

@@ -97,7 +97,8 @@ const char *holder_reason_text(const struct party *holder)
 	return str_if(*holder->reason, "reason \"%s\"", holder->reason);
 }
 
-/* Returns how a hold that its opener no longer has was inherited. */
+/* Describes how a hold was inherited from the process that took it, such as "inherited from pid 12, which has ended".
+ * Returns "" if no inheritance is known. */
 static const char *heir_text(const struct party *holder)
 {
 	const int count = json_count(holder->json, "keepers");

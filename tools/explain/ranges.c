@@ -6,7 +6,8 @@
 
 #define SHOWN 3
 
-/* Returns a member as cJSON has it, or -1. Offsets from 2^53 on are rounded. */
+/* Returns the byte offset in the member `key` of `range`, or -1 if there is none. cJSON stores numbers as doubles, so
+ * offsets from 2^53 on are rounded. */
 static double offset_of(const cJSON *range, const char *key)
 {
 	const cJSON *item = cJSON_GetObjectItemCaseSensitive(range, key);
@@ -14,7 +15,8 @@ static double offset_of(const cJSON *range, const char *key)
 	return cJSON_IsNumber(item) ? item->valuedouble : -1;
 }
 
-/* A rounded offset gets an exponent, so that it does not look exact. */
+/* Formats a byte offset. An offset from 2^53 on may be rounded, so it is written with an exponent and does not look
+ * exact. */
 static const char *offset_text(double offset)
 {
 	return str(offset < 0x1p53 ? "%.0f" : "%.6g", offset);

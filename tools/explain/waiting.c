@@ -18,14 +18,18 @@
 #include "base/str.h"
 #include "client/mount/request.h"
 
-#define FRONT 3 /* so many waiters renew their notice, so that a crowd does not flood a terminal */
-#define QUIET_S 10     /* the least time between two notices */
-#define LOOK_S 2       /* after that, how often the front of the queue looks for a new holder */
-#define PLACES_PER_S 5 /* further back, the pause grows by a second for so many waiters ahead */
+/* Only the first FRONT waiters print a new notice when the holder changes, so that a long queue does not flood a
+ * terminal. */
+#define FRONT 3
+#define QUIET_S 10 /* the least time between two notices */
+/* After QUIET_S, how often the first FRONT waiters check for a new holder. */
+#define LOOK_S 2
+/* The other waiters pause one second longer between checks for every PLACES_PER_S waiters ahead of them. */
+#define PLACES_PER_S 5
 #define PAUSE_MAX_S 120
 
-/* Takes the waiter itself, and all behind it, out of a queue: they are not in its way. Returns false if the queue does not have
- * the waiter's pid, as in a container. */
+/* Removes the process `waiter`, and all waiters behind it, from the queue in `status`, because they do not block it.
+ * Returns false if the queue does not have that pid, as happens in a container. */
 static bool queue_cut(cJSON *status, pid_t waiter)
 {
 	cJSON *waiters = cJSON_GetObjectItemCaseSensitive(status, "waiters");
@@ -43,7 +47,8 @@ static bool queue_cut(cJSON *status, pid_t waiter)
 	return found;
 }
 
-/* Returns the words for the waiter's place in a queue that queue_cut() has cut. Mail and logs do not get them. */
+/* Returns the waiter's place in the queue, such as ", with 2 ahead of you". `found` is the result of queue_cut(), which
+ * must have run on `status`. Returns "" if the waiter was not found, or standard error is not a terminal. */
 static const char *place_text(const struct waiting *waiting, const cJSON *status, bool found)
 {
 	const int ahead = lock_of(status).ahead;
@@ -53,8 +58,8 @@ static const char *place_text(const struct waiting *waiting, const cJSON *status
 	return ahead > 0 ? str(", with %d ahead of you", ahead) : ", with nobody ahead of you";
 }
 
-/* Returns true if a notice is due, and plans the next look. A look reads the whole queue, so a waiter looks the more rarely the
- * further back it is. Then the looks of a long queue cost little more than those of a short one. */
+/* Returns true if a notice is due, and sets the pause until the next check. Each check reads the whole queue, so the
+ * further back a waiter is, the less often it checks. That limits the load that a long queue causes. */
 static bool news_update(struct waiting_news *news, const cJSON *status, bool found)
 {
 	const int ahead = lock_of(status).ahead - !found;
@@ -81,8 +86,8 @@ static bool list_has(const cJSON *status, const char *key, pid_t pid)
 	return false;
 }
 
-/* Returns true if the waiter has got the lock meanwhile. The label of --grace names one run, so it also works in a container,
- * where the pid differs. */
+/* Returns true if the waiter has got the lock meanwhile. A lease of guard --grace is recognized by its owner label,
+ * which is unique to one run. That also works in a container, where the pid differs. */
 static bool is_granted(const cJSON *status, const struct request *request, pid_t waiter)
 {
 	json_each(holder, status, "holders")
@@ -136,7 +141,8 @@ static bool wait_say(const struct waiting *waiting, const char *name)
 	return *text != '\0';
 }
 
-/* Returns true if this process of this host has the hold: it opened the lock and still has it, or it inherited it. */
+/* Returns true if the local process `pid` has the hold `holder`, because it took the lock and still has it open, or has
+ * inherited it. */
 static bool is_held_by(const cJSON *holder, int64_t pid)
 {
 	const cJSON *keepers = cJSON_GetObjectItemCaseSensitive(holder, "keepers");
@@ -162,8 +168,9 @@ static int64_t ancestor_find(const cJSON *status, pid_t waiter)
 	return 0;
 }
 
-/* Returns false if no ancestor holds this name. The mount refuses only a deadlock that is certain, which needs the
- * ancestor's descriptor in the waiter. */
+/* Prints a warning and returns true if an ancestor of the waiter holds the lock `name`, which may be a deadlock. The
+ * mount refuses a request only if the deadlock is certain, that is, if the waiter has inherited the ancestor's
+ * descriptor. */
 static bool ancestor_say(const struct waiting *waiting, const char *name)
 {
 	cJSON *status = mount_status(waiting->mount, name);

@@ -10,7 +10,8 @@
 
 #define ALIGNED_MAX 100 /* a longer command does not widen the other lines */
 
-/* Returns the width of the commands, beside which their effects stand. It is 0 if the terminal is too narrow for that. */
+/* Returns the width of the column of commands. Returns 0 if the terminal is too narrow to print each command's
+ * description beside it. */
 static int commands_width(const struct advice *advice)
 {
 	const size_t room = output_width();
@@ -24,7 +25,7 @@ static int commands_width(const struct advice *advice)
 	return room > 0 && 2 + width + 2 + does > room ? 0 : (int)width;
 }
 
-/* A command is never folded, so that it can be copied. */
+/* A command is never wrapped, so that it can be copied. */
 void advice_print(const struct advice *advice)
 {
 	const int width = commands_width(advice);

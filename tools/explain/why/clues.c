@@ -18,12 +18,14 @@
 #include "client/mount/target.h"
 
 #define DIGITS "0123456789"
-#define PID_LIMIT 4194304     /* see pid_max in proc(5) */
-#define PID_RESERVED 300      /* lower numbers in a text are more often parts of a date */
-#define SLACK_S 2             /* for the rounding of two clocks */
-#define PROMPT_NS 60000000000 /* another process writes a PID file so soon after the start */
+#define PID_LIMIT 4194304 /* see pid_max in proc(5) */
+#define PID_RESERVED 300  /* lower numbers in a text are more often parts of a date */
+#define SLACK_S 2         /* for the rounding of two clocks */
+/* The process that a PID file names is assumed to start at most this long before the file's creator. */
+#define PROMPT_NS 60000000000
 
-/* Whether the caller sees the daemon under its pid, and so shares its view of processes. */
+/* Returns true if the daemon's pid in `status` is a loktfs process in the caller's /proc. The caller then sees the same
+ * pids as the daemon. */
 static bool sees_daemon(const cJSON *status)
 {
 	char command[PROCESS_COMMAND];
@@ -58,8 +60,10 @@ static int64_t writer_find(const cJSON *file)
 											    : 0;
 }
 
-/* The writer's pid namespace is not known any more. A container's numbers are low, and on the host they belong to processes
- * that began at the boot. So a process counts only if it has made the file, or began at about the same time. */
+/* Returns true if the running process `pid` may have the number in the file only by coincidence. The file's writer is
+ * gone, so its pid namespace is unknown, and a container's low pids belong on the host to processes that began at boot.
+ * So pid 1, and any process that began long before the file's creator, is doubted, unless the file was made by it or
+ * for it. */
 static bool may_be_namesake(int64_t pid, const cJSON *file)
 {
 	const int64_t start_ns = process_start_ns(pid);
@@ -70,7 +74,8 @@ static bool may_be_namesake(int64_t pid, const cJSON *file)
 	return pid == 1 || (start_ns > 0 && start_ns < creator_ns - PROMPT_NS);
 }
 
-/* Judges the pid in its writer's namespace, and sets clues::outer. */
+/* Returns whether the process that the lock file names (clues::pid) still runs. The pid is looked up in the pid
+ * namespace of the file's writer, and clues::outer is set to its number in the caller's namespace. */
 static enum life life_find(struct clues *clues, const cJSON *status, time_t changed)
 {
 	const cJSON *file = json_object(status, "file");
@@ -94,8 +99,9 @@ static enum life life_find(struct clues *clues, const cJSON *status, time_t chan
 	return sees_daemon(status) && !process_runs_nested(pid) ? LIFE_DEAD : LIFE_UNKNOWN;
 }
 
-/* Finds the pid in a text: a first line that is a number. In other forms, such as host:123 or {"pid":123}, it is a
- * number that a running process has, or else the creator's. */
+/* Sets clues::pid from a lock file's contents. If the first line is only a number, that is the pid. In other forms,
+ * such as host:123 or {"pid":123}, it guesses the first number that is the pid of some other running process. Failing
+ * that, it takes a number that is the pid of the file's creator, or of the process for which the file was made. */
 static void pid_find(struct clues *clues, const char *text, const cJSON *file)
 {
 	char *end;
@@ -119,8 +125,8 @@ static void pid_find(struct clues *clues, const char *text, const cJSON *file)
 	}
 }
 
-/* Opens a file for reading, but no symbolic link. It asks first, since a refused open(2) would hide the user's refusal in
- * `why`. Returns -1 with errno set on failure. */
+/* Opens a file for reading, without following a symbolic link. Returns -1 with errno set on failure. It calls access(2)
+ * first, because a refused open(2) would replace the user's last refusal in the mount's file `why`. */
 static int text_open(const char *path)
 {
 	struct stat st;
@@ -130,7 +136,7 @@ static int text_open(const char *path)
 	return open(path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
 }
 
-/* Reads the beginning of a file, or the target of a symbolic link. */
+/* Fills in `clues` from the beginning of a file, or from the target of a symbolic link. */
 static void text_read(struct clues *clues, const char *path, const cJSON *status)
 {
 	char text[1024];
@@ -153,7 +159,7 @@ static void text_read(struct clues *clues, const char *path, const cJSON *status
 		close(fd);
 }
 
-/* Whether the mount confirms that the file is neither open nor locked. */
+/* Returns true if the mount confirms that the file is neither open nor locked. */
 static bool is_unused(const struct mount *mount, const char *path)
 {
 	char name[SPELLING_ROOM];
@@ -167,7 +173,8 @@ static bool is_unused(const struct mount *mount, const char *path)
 	return unused;
 }
 
-/* A folder that is a lock often has a file named pid in it. */
+/* Fills in `clues` for a folder that is used as a lock. Such a folder often has a PID file, so this reads the first
+ * file in it whose name contains "pid". */
 static void folder_read(struct clues *clues, const struct target *target, const cJSON *status)
 {
 	char path[PATH_MAX + NAME_MAX + 1];

@@ -18,7 +18,8 @@ static bool pids_have(const cJSON *pids, int64_t pid)
 	return false;
 }
 
-/* Returns true if the process, or an ancestor, is a guard among the keepers. */
+/* Returns true if `pid` or one of its ancestors is a guard that is listed in `keepers`, the pids that have inherited
+ * the hold. */
 static bool is_guarded(const cJSON *keepers, int64_t pid)
 {
 	for (; pid > 1; pid = process_parent(pid))
@@ -27,7 +28,9 @@ static bool is_guarded(const cJSON *keepers, int64_t pid)
 	return false;
 }
 
-/* Returns a keeper with a child that has no descriptor and no guard, or 0. Python and Node start children so. */
+/* Returns a process in `keepers` whose child would survive the kill command, or 0. Such a child has not inherited the
+ * lock's descriptor, and has no guard above it that would end it. Python and Node start children without their
+ * descriptors. */
 static int64_t parent_find(const cJSON *keepers)
 {
 	processes_each(process) {
@@ -41,7 +44,8 @@ static int64_t parent_find(const cJSON *keepers)
 	return 0;
 }
 
-/* Returns "kill PID…" for the keepers, or NULL. It leaves out those that a guard ends. */
+/* Returns "kill PID…" for `keepers`, without the processes that a guard among them will end. Returns NULL if none is
+ * left, or the caller may not signal them all. The caller frees the result. */
 static char *kill_spell(const cJSON *keepers)
 {
 	const size_t room =

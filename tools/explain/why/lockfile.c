@@ -37,7 +37,8 @@ static bool decide(struct lockfile *lockfile, enum use use, const char *format, 
 	return true;
 }
 
-/* Whether the last step of the path has a word like "lock" or "pid", as x.lock has and blocklist has not. */
+/* Returns true if the last component of `path` has a word like "lock" or "pid". For example, x.lock matches, but
+ * blocklist does not. */
 static bool is_named_as_lock(const char *path)
 {
 	regex_t words;
@@ -51,7 +52,9 @@ static bool is_named_as_lock(const char *path)
 	return found;
 }
 
-/* Data must never be called stale. A number in files/ may be a counter, and an empty file there a marker. */
+/* Returns true if the file looks like a lock file, or cannot be read. Data must never be reported as stale, so being
+ * empty or containing just any pid is enough only in run/. In files/, a number may be a counter, and an empty file a
+ * marker. */
 static bool is_lock_file(const struct clues *clues, const struct target *target, const cJSON *file)
 {
 	if (clues->error || is_named_as_lock(target->path))
@@ -63,7 +66,8 @@ static bool is_lock_file(const struct clues *clues, const struct target *target,
 	return strncmp(target->name, "run", 3) == 0 && (clues->empty || clues->pid);
 }
 
-/* Decides if a process that belongs to the file runs. */
+/* If a running process has the file open, is named in it, or is the one that it was made by or for, sets the verdict
+ * and returns true. The verdict is USE_LIVE, or USE_UNKNOWN if nobody has the file open and the pid in it has ended. */
 static bool live_judge(struct lockfile *lockfile, const cJSON *file)
 {
 	const struct clues *clues = &lockfile->clues;
@@ -85,7 +89,8 @@ static bool live_judge(struct lockfile *lockfile, const cJSON *file)
 	return decide(lockfile, USE_LIVE, "pid %" PRId64 ", %s, is running", pid, role);
 }
 
-/* Decides if something that may be alive cannot be checked. */
+/* If the lock file's process may still run but cannot be checked from here, sets the verdict to USE_UNKNOWN, with the
+ * reason, and returns true. */
 static bool doubt_judge(struct lockfile *lockfile, const struct mount *mount, const cJSON *file)
 {
 	const struct clues *clues = &lockfile->clues;
@@ -122,7 +127,8 @@ static bool doubt_judge(struct lockfile *lockfile, const struct mount *mount, co
 	return false;
 }
 
-/* Decides if the file changed lately. Some holders leave it to another process to touch their file now and then. */
+/* If the file changed too recently to be called stale, sets the verdict to USE_UNKNOWN and returns true. Some programs
+ * have another process touch their lock file now and then to show that it is in use. */
 static bool recent_judge(struct lockfile *lockfile, const cJSON *file)
 {
 	const int64_t age = moment_now_ms() - lockfile->clues.touched_ms;
@@ -194,7 +200,8 @@ bool lockfile_blocks(const struct lockfile *lockfile)
 	return lockfile->use != USE_FREE && lockfile->use != USE_LOCKED;
 }
 
-/* Prints "pid 4123 (running: backup.sh)". `start_ns` tells the process from another with its pid; 0: any. */
+/* Prints a process as "pid 4123 (running: backup.sh)". Unless `start_ns` is 0, the command is shown only if the process
+ * began at that time, because its pid may have been reused. */
 static void process_print(int64_t pid, int64_t start_ns, const char *status)
 {
 	char command[PROCESS_COMMAND] = "";

@@ -17,9 +17,10 @@
 #include "explain/party.h"
 #include "victims.h"
 
-#define NAMED 5 /* a message names at most so many waiters */
+#define NAMED 5 /* the most waiters that a message names */
 
-/* Returns true if the process that has the hold is visible here, so that a guard above it would have been seen. */
+/* Returns true if the process that has the hold is visible in the caller's /proc. If it runs under a guard,
+ * victims_name() then finds that guard. */
 static bool holder_is_visible(const struct party *holder)
 {
 	if (holder->lease || host_is_remote(holder->json) || holder->pid <= 0)
@@ -30,7 +31,8 @@ static bool holder_is_visible(const struct party *holder)
 				 : start_ns == json_int(holder->json, "pid_start_ns", -1);
 }
 
-/* Returns what a break would do to the holder's job and to the queue. */
+/* Describes what breaking the hold would do to the holder's job and to the waiters, in words that follow "breaking
+ * it". */
 static const char *break_effect(const cJSON *status, const struct party *holder)
 {
 	const char *effect = "stops its job only if lokt guard started it";
@@ -68,7 +70,8 @@ const char *release_advice(const struct mount *mount, const cJSON *status, const
 		process_text(&own), break_effect(status, &own), advice_lokt(), name, own.token);
 }
 
-/* The status names a waiter's host only in a cluster. */
+/* Describes a waiter's process and host, such as "pid 12 on web1". The status has a waiter's host only in a cluster, so
+ * otherwise the name comes from the mount's summary. */
 static const char *waiter_text(const struct mount *mount, const cJSON *item)
 {
 	const struct party waiter = party_of(item);
@@ -80,8 +83,9 @@ static const char *waiter_text(const struct mount *mount, const cJSON *item)
 	return text;
 }
 
-/* Returns true if the waiter's pid is a guard here that asks for the lock. Only then is it safe to advise kill(1): a script whose
- * `lokt lock` is killed may go on without the lock, and in a container the pid may be any other process. */
+/* Returns true if the waiter is a `lokt guard` or `lokt run` on this host that asks for the lock `name`. Only then is
+ * it safe to advise kill(1): a script whose `lokt lock` is killed may go on without the lock, and in a container the
+ * pid may be any other process. */
 static bool is_waiting_guard(const cJSON *waiter, const char *name)
 {
 	const int64_t pid = json_int(waiter, "pid", 0);

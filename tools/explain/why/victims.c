@@ -19,8 +19,9 @@
 /* Identifies the descriptors that keep a hold. */
 struct descriptor {
 	const char *name; /* of the lock */
-	struct family
-		renewers; /* for a lease of --under-lease, whose descriptors are their pipes */
+	/* For guard --under-lease: the processes that renew the lease. A job then has a pipe to one of them instead of
+	 * a descriptor of the lock. */
+	struct family renewers;
 };
 
 static bool is_same(const char *link, const void *other)
@@ -38,7 +39,7 @@ static bool is_pipe_of(const char *link, const void *context)
 	return false;
 }
 
-/* Returns true if the process has such a descriptor, or hides its descriptors. */
+/* Returns true if the process has a descriptor that keeps the hold, or if its descriptors cannot be read. */
 static bool may_have(int64_t pid, const struct descriptor *descriptor)
 {
 	if (descriptor->renewers.count)
@@ -46,7 +47,8 @@ static bool may_have(int64_t pid, const struct descriptor *descriptor)
 	return process_has_lock(pid, descriptor->name) != 0;
 }
 
-/* Returns the nearest warden at or above a process that has this lock's name among its arguments, or 0. */
+/* Returns the nearest warden that has the lock `name` among its arguments, searching `pid` and its ancestors, or 0. A
+ * warden is the process between a guard and its command. */
 static int64_t warden_above(int64_t pid, const char *name)
 {
 	while (pid > 0 && !(process_is_named(pid, PROCESS_WARDEN) && guard_has_argument(pid, name)))
@@ -54,7 +56,7 @@ static int64_t warden_above(int64_t pid, const char *name)
 	return pid;
 }
 
-/* Returns the warden of a guard that still waits for its command, or 0. */
+/* Returns the warden that is a child of the holder's process. Returns 0 if there is none, or that process has ended. */
 static int64_t warden_below(const cJSON *holder)
 {
 	const int64_t pid = json_int(holder, "pid", 0);
@@ -71,7 +73,8 @@ static int64_t warden_below(const cJSON *holder)
 	return warden;
 }
 
-/* Adds a child of the warden with its descendants. With `kept`, only if one of them may have that descriptor. */
+/* Adds `child`, a child of the warden, and its descendants to `victims`. If `kept` is not NULL, adds them only if one
+ * of them may have that descriptor. */
 static void branch_add(struct family *victims, pid_t child, const struct descriptor *kept)
 {
 	struct family branch = {0};
@@ -87,8 +90,8 @@ static void branch_add(struct family *victims, pid_t child, const struct descrip
 	free(branch.all);
 }
 
-/* Adds a warden's job. A warden that has closed its descriptor spares the processes that have done so too. With `descriptor`
- * NULL all of the job counts. */
+/* Adds the processes below a warden to `victims`. If the warden has closed the hold's descriptor, it kills only the
+ * subtrees in which some process still has it. If `descriptor` is NULL, all processes are added. */
 static void job_add(struct family *victims, int64_t warden, const struct descriptor *descriptor)
 {
 	const bool spares = descriptor && !may_have(warden, descriptor);
@@ -99,7 +102,8 @@ static void job_add(struct family *victims, int64_t warden, const struct descrip
 	free(children.all);
 }
 
-/* Returns true if the process is of a guard that runs under this lease. Another mount may have the same token. */
+/* Returns true if `pid` belongs to a guard that runs under this lease: it has a memfd that is named after the lease's
+ * token. Another mount may have the same token, so its arguments must also name one of the lease's locks. */
 static bool is_under(int64_t pid, const cJSON *lease, const char *name)
 {
 	bool named = guard_has_argument(pid, name);
@@ -112,7 +116,7 @@ static bool is_under(int64_t pid, const cJSON *lease, const char *name)
 	return named && process_has_link(pid, is_same, marker) > 0;
 }
 
-/* Returns true if the process is in the list, or one of its ancestors. */
+/* Returns true if `pid` or one of its ancestors is in `family`. */
 static bool is_within(int64_t pid, const struct family *family)
 {
 	while (pid > 0 && !family_has(family, (pid_t)pid))
@@ -120,8 +124,9 @@ static bool is_within(int64_t pid, const struct family *family)
 	return pid > 0;
 }
 
-/* Adds the jobs of guard --under-lease. Those of --on-lost warn go to `warned`, unless that is NULL. Returns as lease_job::inherits.
- * Such a guard renews the lease first, so most leases need no search. */
+/* Adds the processes that guard --under-lease runs under `lease` to `victims`. With --on-lost warn they go to `warned`
+ * instead, unless that is NULL. Returns true if a victim has inherited the lease's descriptor. Such a guard renews the
+ * lease first, so a lease without renewals needs no search. */
 static bool lease_jobs_add(
 	struct family *victims, struct family *warned, const cJSON *lease, const char *name)
 {
@@ -179,7 +184,7 @@ void lease_job_find(struct lease_job *job, const cJSON *lease, const char *name)
 	victims_spell(job->warned, &warned);
 }
 
-/* Adds the job of the guard that has acquired the hold. */
+/* Adds the processes of the guard that has taken the hold to `victims`, unless that guard has --on-lost warn. */
 static void holder_job_add(struct family *victims, const cJSON *holder, const char *name)
 {
 	const cJSON *keepers = cJSON_GetObjectItemCaseSensitive(holder, "keepers");
