@@ -39,7 +39,8 @@ static void host_identify(struct host *host, char id[HOST_WORD])
 	cJSON_Delete(cluster);
 }
 
-/* Adds a host after the first. Returns false after a message if it does not fit the earlier ones. */
+/* Identifies the host at `index`, which is not the first, and makes its name unique. Returns false after a message if
+ * its mount is given twice, or is not in the first host's cluster. */
 static bool host_add(struct hosts *hosts, size_t index)
 {
 	struct host *host = &hosts->all[index];

@@ -16,7 +16,8 @@ struct colour {
 
 static const struct colour ink = {30, 18, 52};
 
-/* Returns the colour `part` of `whole` along the way, but not beyond either end. */
+/* Blends two colours: returns `from` if `part` is 0 or less, `to` if it is `whole` or more, and a proportional mix in
+ * between. */
 static struct colour mix(struct colour from, struct colour to, int part, int whole)
 {
 	part = part < 0 ? 0 : part > whole ? whole : part;
@@ -24,7 +25,8 @@ static struct colour mix(struct colour from, struct colour to, int part, int who
 		from.g + (to.g - from.g) * part / whole, from.b + (to.b - from.b) * part / whole};
 }
 
-/* The palette has no yellow and no grey, so the padlock stands out even in eight colours. */
+/* Returns the background colour at `step` of a repeating gradient. The gradient has no yellow and no grey, so the
+ * padlock stands out even in eight colours. */
 static struct colour palette(int step)
 {
 	static const struct colour ring[] = {{16, 176, 170}, {24, 120, 224}, {84, 60, 208},

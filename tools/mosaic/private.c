@@ -54,8 +54,8 @@ static int private_clear(const struct private *private)
 
 /* ---- starting and stopping ---- */
 
-/* Turns a new process into loktfs. It gets its own session, so that no key in the terminal reaches it. The paths are
- * relative, because a comma in an absolute one would end the option. */
+/* Executes loktfs in the forked child. The child gets its own session, so that keys such as Ctrl-C do not signal it.
+ * The paths are relative, because a comma in an absolute path would end the mount option. */
 static _Noreturn void daemon_run(const char *dir)
 {
 	char program[PATH_MAX];

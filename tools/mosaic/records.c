@@ -35,7 +35,8 @@ static bool is_recorded(const cJSON *records, const char *name)
 	return false;
 }
 
-/* Returns true if the name has a watch or another user's record. An admin's removal would end those too. */
+/* Returns true if the lock `name` is watched or has another user's record. Its records must then stay, because
+ * records_forget() would remove those too if the caller is an admin. */
 static bool is_wanted(const cJSON *records, const char *name)
 {
 	json_each(record, records, "jobs")
@@ -60,7 +61,8 @@ static void host_forget(const struct mosaic *mosaic, const struct host *host, co
 	cJSON_Delete(records);
 }
 
-/* In a cluster, only a worker's own host is sure to show the end of its hold. */
+/* In a cluster this goes through every connected host, because only a worker's own host is sure to show already that
+ * the worker's hold has ended. */
 void mosaic_records_forget(const struct mosaic *mosaic, const cJSON *before)
 {
 	const struct hosts *hosts = &mosaic->hosts;

@@ -6,7 +6,7 @@
 #include "base/statusline.h"
 #include "base/str.h"
 
-#define ENTRY 38 /* least columns of an entry */
+#define ENTRY 38 /* the minimum width of an entry, in screen columns */
 
 int flow_columns(const struct flow *flow)
 {

@@ -18,8 +18,8 @@
 #include "mosaic/screen/paint.h"
 #include "base/statusline.h"
 
-/* Never called, since the run reads SIGTSTP from a descriptor. Without a handler, ncurses ignores the signal while it draws,
- * and the kernel then discards a pending one. */
+/* A handler for SIGTSTP that is never called, since the demo reads that signal from a descriptor. Without a handler,
+ * ncurses would ignore the signal while it draws, and the kernel would then discard a pending one. */
 static void tstp_handle(int sig)
 {
 	(void)sig;
@@ -142,7 +142,7 @@ static void picture_draw(struct view *view)
 	str_release(mark);
 }
 
-/* Counts the frame, and measures the time since the one before. */
+/* Counts the frame, and records the longest time between two frames. */
 static void frame_count(struct view *view)
 {
 	struct run *run = view->run;
@@ -169,7 +169,7 @@ void view_draw(struct view *view)
 	frame_count(view);
 }
 
-/* Switches between the colours of the tiles and those of their hosts. */
+/* Switches between showing the tiles in their own colours and in the colours of the hosts that painted them. */
 static void hosts_toggle(struct view *view)
 {
 	view->tiles.by_host = !view->tiles.by_host;
