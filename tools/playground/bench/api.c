@@ -20,7 +20,7 @@
 
 enum { NUMBERS = 4, FLAG_SIZE = 48, WATCH_US = 100000 };
 
-/* The numbers of a body, and the flags that they become. */
+/* The numeric members of a start request's JSON body, and the command-line flags that they become. */
 static const struct {
 	const char *name, *flag, *unit;
 	int least, most;
@@ -31,7 +31,8 @@ static const struct {
 	{"rate", "rate", "", 0, RATE_MAX},
 };
 
-/* Turns a member of the body into one of `flags`. Returns false after it has replied with an error. */
+/* Converts one member of the request's JSON body to a command-line flag in `flags`. Returns false after it has replied
+ * with an error. */
 static bool member_take(struct http_request *request, const cJSON *member, char flags[][FLAG_SIZE])
 {
 	const char *name = member->string;
@@ -136,7 +137,7 @@ static void handle_stop(struct http_request *request)
 	http_json(request, 200, shared_read());
 }
 
-/* Publishes each new status. */
+/* Runs as a thread that polls the benchmark's status, and publishes it as an event whenever it has changed. */
 static void *watch(void *unused)
 {
 	for (char *last = NULL;; usleep(WATCH_US)) {

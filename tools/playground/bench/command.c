@@ -99,7 +99,8 @@ static int print(void)
 	return output_end(current.state == BENCH_FAILED ? CODE_ERROR : CODE_OK);
 }
 
-/* Makes this process the playground's generator. Returns an exit code. */
+/* Makes this process the playground's only load generator, and moves it to the background if --detach is given. Returns
+ * an exit code. */
 static int claim(void)
 {
 	const int code = directory_open(dir, false);

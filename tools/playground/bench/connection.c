@@ -20,7 +20,8 @@
 enum { BUFFER_SIZE = 2 * PAYLOAD_MAX };
 
 static int poller;
-static char heads[NODES][384]; /* all of a request from its path to the headers of a body */
+/* For each node, the part of a request that follows the path: the HTTP version and the headers that never change. */
+static char heads[NODES][384];
 
 bool connections_init(void)
 {
@@ -55,7 +56,8 @@ static void fail(struct connection *connection, int status)
 		connection->status = status;
 }
 
-/* The port of a killed node may belong to another program, so it gets no connection. */
+/* Starts a new connection to `node`, and returns false on failure. It does not connect to a killed node, whose port may
+ * now belong to another program. */
 static bool dial(struct connection *connection, int node)
 {
 	struct epoll_event event = {.events = EPOLLIN | EPOLLOUT | EPOLLET, .data.ptr = connection};

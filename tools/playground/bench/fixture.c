@@ -44,7 +44,8 @@ bool fixture_gone(void)
 	return true;
 }
 
-/* Does an operation on every item, with retries. An item that exists already is written instead. */
+/* Performs `operation` on every item, with retries. If an item to be created exists already, it is overwritten. Returns
+ * false on a timeout, or if the playground stops. */
 static bool for_all(enum operation operation, int first_node)
 {
 	struct connection connections[FIXTURE_ITEMS] = {0};
@@ -76,7 +77,7 @@ static bool for_all(enum operation operation, int first_node)
 	return left == 0;
 }
 
-/* Reads are local, so each node must show the items before a run starts. */
+/* Each node answers reads from its own copy of the data, so this also waits until every running node has the items. */
 bool fixture_create(size_t size)
 {
 	bool ready;

@@ -18,9 +18,9 @@ enum {
 struct client {
 	struct connection connection;
 	int node;
-	uint64_t next;      /* the number of its next request */
-	int64_t arrival_us; /* of its current request */
-	int64_t retry_us;   /* after a failure it backs off until then */
+	uint64_t next;      /* the number of the client's next request */
+	int64_t arrival_us; /* when the current request was due; its latency counts from then */
+	int64_t retry_us;   /* after a failure, the client sends nothing until then */
 };
 
 struct load {
@@ -65,7 +65,8 @@ static void client_fail(const struct load *load, struct client *client, int stat
 	client->retry_us = load->now_us + RETRY_US;
 }
 
-/* A failure has a latency only if it was slow, so that quick refusals cannot improve the figures. */
+/* Counts a finished request in `tally`. The latency of a failed request is counted only if it was slow, so that quick
+ * refusals cannot improve the figures. */
 static void tally_count(
 	struct tally *tally, const struct load *load, const struct client *client, bool success)
 {
@@ -95,7 +96,8 @@ static void client_count(const struct load *load, struct client *client, int sta
 	result->by_node[client->connection.node]++;
 }
 
-/* Takes a reply, and sends if a request is due. Returns when to call again, or INT64_MAX for never. */
+/* Counts the client's reply if one has arrived, and sends its next request if that is due. Returns when to call again,
+ * or INT64_MAX if the client has finished. */
 static int64_t client_step(const struct load *load, struct client *client)
 {
 	struct connection *connection = &client->connection;
@@ -115,7 +117,8 @@ static int64_t client_step(const struct load *load, struct client *client)
 	return connection->status ? load->now_us : connection->began_us + REPLY_WAIT_US;
 }
 
-/* A request that was never sent has waited at least until the end. */
+/* Closes the client's connection, and counts the requests that were due but never sent. The latency of each is the time
+ * from when it was due until the end of the run. */
 static void client_end(const struct load *load, struct client *client)
 {
 	for (; planned_us(load, client) < load->end_us; client->next += load->count) {
@@ -126,7 +129,8 @@ static void client_end(const struct load *load, struct client *client)
 	connection_close(&client->connection);
 }
 
-/* Sends the clients of each running node back to it. Only a failure makes a client leave. */
+/* Moves each client back to the node that it was first meant for, if that node is running. A client switches to another
+ * node after a failed request. */
 static void clients_return(struct load *load)
 {
 	for (int node = 0; node < NODES; node++)
