@@ -215,7 +215,7 @@ check_writes() {
 		sed -E 's/^([^:]*):([0-9]+):.*/\1 writes the state of the host in line \2/'
 }
 
-# The README defines a rule as "**name** (N)", and the code cites it as: Rule "name".
+# The README defines a rule as "**name** (N)", and the code cites it as: rule "name", on one line.
 check_rules() {
 	comm -3 <(grep -oE '\*\*[a-z-]+\*\* \([0-9]+\)' "$1/fs/cluster/README.md" | cut -d'*' -f3 | sort -u) \
 		<(grep -rhoE --include='*.[ch]' '\<[Rr]ules? "[a-z-]+"( and "[a-z-]+")?' "$1/fs/cluster" | cut -d'"' -f2,4 |

@@ -13,7 +13,7 @@ READER = Path(__file__).resolve().parents[2] / "harness/manual"
 SAFETY, PROGRESS = "WHICH RECIPE IS SAFE", "WHICH JOB SURVIVES"
 AIMED = {"signal", "break"}  # these faults are meant to end a job, so the second table lacks them
 # The headings of the manual that have another name here.
-COLUMNS = {"handover": "server", "single restart": "daemon", "cluster restart": "host"}
+COLUMNS = {"handover": "server"}
 
 
 class Answer(enum.Enum):
