@@ -55,8 +55,8 @@ static const char *id_find(const char *folder)
 	return strspn(id, HEX) == ID_LEN && !strstr(folder, "conmon") ? id : NULL;
 }
 
-/* Returns the pod's uid in the name of a cgroup folder, or NULL. It accepts 32 characters, since the uid of a static pod has
- * no dashes. */
+/* Returns the pod's uid in the name of a cgroup folder, or NULL. A uid has 36 characters, or only 32 for a static pod,
+ * whose uid has no dashes. */
 static char *uid_find(char *folder)
 {
 	char *dash = begins_with(folder, "pod") ? NULL : strrchr(folder, '-');

@@ -103,8 +103,9 @@ bool boot_is_pending(const char *path)
 	return own_find(unit, path, true) && own_is_pending(unit);
 }
 
-/* Returns true if `lokt mount` manages this mount. That includes the caller's mount at SETUP_POINT even if it was started
- * directly with loktfs, unless it is for all users. Such a mount may belong to a container, whose runtime starts it. */
+/* Returns true if `lokt mount` manages this mount. If the caller is not root, that includes their mount at SETUP_POINT
+ * even if it was started directly with loktfs, unless it is for all users. A mount for all users may belong to a
+ * container, whose runtime starts it. */
 static bool is_of_lokt_mount(const struct mount_line *mounted, const cJSON *status)
 {
 	const bool by_hand = strcmp(mounted->point, SETUP_POINT) == 0 && !mounted->allow_other;

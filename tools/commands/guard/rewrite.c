@@ -252,8 +252,8 @@ static void timeout_drop(struct rewrite *rewrite, int at)
 		rewrite->argv[i] = rewrite->argv[i + 2];
 }
 
-/* Appends `--` and the command, or the placeholder COMMAND if there is none. A missing command is left out after -c,
- * and also if the lock name is a descriptor number, for which command_choose() has its own message. */
+/* Appends `--` and the command, or the placeholder COMMAND if there is none. If no arguments are left, it appends
+ * nothing after -c, or if the lock name is a descriptor number, for which command_choose() has its own message. */
 static void command_add(struct rewrite *rewrite, const struct reading *old, bool descriptor)
 {
 	const bool dashes = old->at < old->argc && is(old->argv[old->at], "--");

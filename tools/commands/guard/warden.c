@@ -190,8 +190,8 @@ static uint32_t outcome_of(const struct warden *warden)
 	return OUTCOME_EXIT + (uint32_t)exit_code(warden);
 }
 
-/* Sends the job's outcome to the daemon, unless it was sent already. With --reenter or --under-lease it sends nothing,
- * because the hold belongs to somebody else, and so does its outcome. */
+/* Sends the job's outcome to the daemon, unless it was sent already. It sends nothing if the job runs under an existing
+ * hold (duty::reentered), because that hold belongs to somebody else, and so does its outcome. */
 static void outcome_report(struct warden *warden, struct warden_effects *fx)
 {
 	assert(warden->command >= COMMAND_IN_DOUBT);
