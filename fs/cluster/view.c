@@ -163,8 +163,9 @@ struct cluster_figures cluster_figures(const struct cluster *cluster)
 	return figures;
 }
 
-/* Appends one host's JSON object for the status. A host reports its progress only in its own batches. So "behind" is
- * its lag at its last batch, unless it is silent or gone. Then all batches since count as missed too. */
+/* Appends one host's JSON object for the status. "behind" is the host's lag at its last batch, since an idle host's
+ * later progress is not in the log. For a silent or gone host, it counts all batches after the last one that the host
+ * is known to have applied. */
 static void host_write(
 	const struct cluster *cluster, const struct session *session, struct text *text)
 {

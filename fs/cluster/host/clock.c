@@ -8,7 +8,7 @@
 
 /* If CLOCK_BOOTTIME has advanced more than the wall clock, one of them has jumped. The difference then counts only
  * towards this host's own deadline. It is taken out of the estimate of the cluster's time and out of the other hosts'
- * silence, so that leases and their sessions do not end early (rule "cluster-time" in ../README.md). */
+ * silence, so that leases and those hosts' sessions do not end early (rule "cluster-time" in ../README.md). */
 void clocks_read(struct cluster *cluster)
 {
 	struct membership *membership = cluster->membership;

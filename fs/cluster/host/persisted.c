@@ -70,7 +70,7 @@ static void clone_become(struct cluster *cluster)
 }
 
 /* Saving the mount before it joins ensures that the state directory knows its last mount that has joined. A later join
- * by another mount then shows that the directory is a copy (rule "twins" in ../README.md). */
+ * by another mount with the same host id then shows that the directory is a copy (rule "twins" in ../README.md). */
 void last_join_update(struct cluster *cluster)
 {
 	struct last_join *last_join = &cluster->config.last_join;

@@ -39,8 +39,8 @@ static void session_use(void *machine, uint32_t number)
 		session->in_use = true;
 }
 
-/* Marks as in use the sessions whose host name a future audit line needs: those with a pending break, or with writes or
- * denials that are not logged yet. */
+/* Marks as in use the sessions whose host name a future audit line needs: those that asked for a break that is still
+ * pending, and those with writes or denials that are not logged yet. */
 static void authors_use(struct machine *machine)
 {
 	array_each(pending, &machine->pending_breaks)

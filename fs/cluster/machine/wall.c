@@ -247,8 +247,8 @@ static bool batch_measure(struct machine *machine, const struct session *sender,
 	else
 		leads_shift(machine, bounded(lost_ms, -bounded(advance_ms, 0, sender->shift_ms), 0),
 			ALL);
-	/* Let future outages shorten the cooldowns that exist now. Do not if the sender has lost more than JITTER_MS
-	 * and that was taken for drift, because another host may still report that time as an outage. */
+	/* Let future outages shorten the cooldowns that exist now. Skip this if a loss of more than JITTER_MS was
+	 * taken for drift, because another host may still report that time as an outage. */
 	if (rules_of(machine)->credits && batch->report.applied >= machine->anchor.count &&
 		(is_loss || lost_ms <= JITTER_MS))
 		machine->dated = machine_next_token(machine);

@@ -13,8 +13,8 @@
 
 /* Sets how long a request waits for its outcome, and the answer that it gets after that time. During an outage most
  * requests fail at once, because the kernel blocks a folder during a change, and so their waits would add up. Three
- * kinds still wait: a claim with a timeout, a renewal, which keeps its hold meanwhile, and a request that was resent
- * after a restart, which may have an outcome already (rule "stuck" in ../README.md). */
+ * kinds still wait (rule "stuck" in ../README.md): a claim that may wait for its lock; a renewal of a hold, which is
+ * kept meanwhile; and a request that was resent after a restart, which may have an outcome already. */
 static void patience_set(struct cluster *cluster, struct ticket *ticket, const struct event *event,
 	enum outage outage)
 {
@@ -90,8 +90,8 @@ static enum err proposal_check(const struct cluster *cluster, const struct propo
 		return ERR_FENCED;
 	if (cluster->leaving && (kind == EVENT_ACQUIRE || kind == EVENT_LEASE_TAKE))
 		return ERR_STOPPING;
-	/* A resent request is safe only while this server resumes the old session (PHASE_FENCING). Otherwise that
-	 * session's outcomes are gone, and the request could take effect twice. */
+	/* If is_in_doubt() is true, the request is safe only while this server resumes the old session (PHASE_FENCING).
+	 * Otherwise that session's outcomes are gone, and the request could take effect twice. */
 	if (cluster->own.phase == PHASE_ENDED ||
 		(is_in_doubt(proposal) && cluster->own.phase != PHASE_FENCING))
 		return ERR_LOG;

@@ -71,8 +71,8 @@ static void proposal_fail(struct cluster *cluster)
 }
 
 /* After a refusal, the time in the session's last report shows whether etcd has committed the large batch or the empty
- * one. If it was the empty one, later batches get at most half as many bytes of proposals (rule "too-large"
- * in ../README.md). */
+ * one. If it was the empty one, the proposals are resent in batches of half the size. If the large batch had only one
+ * proposal, that proposal fails instead (rule "too-large" in ../README.md). */
 void flight_settle(struct cluster *cluster, const struct session *own)
 {
 	struct flight *flight = &cluster->committer->flight;
