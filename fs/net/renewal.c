@@ -7,8 +7,8 @@
 
 #include "member.h"
 
-/* The time between two checks is OFTEN_NS once a certificate expires within SOON_MS, and SELDOM_NS until then. `lokt
- * doctor` begins to warn later than SOON_MS. */
+/* The time between two checks is OFTEN_NS once a certificate expires within SOON_MS, and SELDOM_NS until then. The
+ * frequent checks begin before `lokt doctor` warns of the expiry. */
 #define SOON_MS (30LL * 24 * 3600 * 1000)
 #define OFTEN_NS (60000 * MS)
 #define SELDOM_NS (3600000 * MS)

@@ -271,7 +271,7 @@ void refusal_forget(fuse_req_t req)
 		daemon->refusals->last[tid % REFUSALS].by.at_ns = 0;
 }
 
-/* A look-up of the name that the thread was last refused is ignored, because programs often look at that name again. */
+/* Ignores a look-up of the name in the thread's last refusal, because programs often look at that name again. */
 void refusal_outdate(fuse_req_t req, const char *name)
 {
 	struct refusals *refusals = ((struct daemon *)fuse_req_userdata(req))->refusals;

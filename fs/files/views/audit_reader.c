@@ -232,8 +232,9 @@ static uint64_t place_find(struct daemon *daemon, struct audit *audit, uint64_t 
 	struct journal *journal = &daemon->host.journal;
 	struct carry_file *file = audit->handle.file;
 
-	/* Begin a new pass after a seek. Also do so for a read into the page cache, where the kernel would pad a short
-	 * reply with zeros. Such a reader still ends, at the file size that the kernel knows. */
+	/* Begin a new pass after a seek. Unless the reader has skipped bytes, also do so for a read into the page
+	 * cache, where the kernel would pad a short reply with zeros. The kernel ends such a copy at the file size that
+	 * it knows. */
 	if (!is_near(file, offset) || (cached && file->skipped == 0))
 		audit->goal = 0;
 	if (file->follow && file->next_seq && is_inside(file, offset) &&

@@ -158,8 +158,8 @@ int reserve_renew(struct disk *disk)
 		disk, disk->fd, last->size, least(last->checkpoint, last->size), &reserve->room);
 }
 
-/* Returns true if the last file is not a reused one, or is long enough for a larger checkpoint. A short last file does
- * no harm if the log has two long files to alternate between. */
+/* Returns true if the last file is not a reused one, or is long enough for a larger checkpoint. Otherwise returns true
+ * only if the log has two files of that length to alternate between. */
 bool reserve_fits_more(const struct disk *disk)
 {
 	const struct segment *last = disk->count ? disk_last(disk) : NULL;

@@ -128,13 +128,13 @@ static bool latest_is_copy(const struct choice_facts *facts)
 
 	if (!noted->path || noted->empty || noted->foreign)
 		return false;
-	/* Up to 0.9.0, a cluster's host may have served without writing a note. So it counts as a copy only if it has
-	 * the noted directory's host id, and has not joined later. */
+	/* Up to 0.9.0, a cluster's host may have served without writing a note. So the latest directory counts as a
+	 * copy only if it has the noted directory's host id, and has not joined later. */
 	if (latest->cluster)
 		return both_are(latest->cluster, noted->cluster) && latest->host == noted->host &&
 			latest->joined <= noted->joined;
-	/* Had a single host served from the latest directory, it would have replaced the note, unless that is the
-	 * default directory. */
+	/* A single host replaces the note when it serves from any directory but the default one. So the latest
+	 * directory has not served since the note, unless it is the default directory. */
 	return !both_are(latest->path, facts->state);
 }
 
