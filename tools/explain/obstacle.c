@@ -48,8 +48,8 @@ void removed_print(const cJSON *status, const char *indent)
 				indent, obstacle_text(lock));
 }
 
-/* Describes the first process that lost the lock with this host's session and has not unlocked it, in words that follow
- * "NAME is". Returns "" if there is none. */
+/* Describes the first process that lost the lock when this host's cluster session ended, and has not unlocked it yet.
+ * The words follow "NAME is". Returns "" if there is no such process. */
 static const char *lost_text(const cJSON *status)
 {
 	const struct party lost =

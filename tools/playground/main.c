@@ -68,8 +68,8 @@ static bool peers_parse(int ports[NODES])
 	return true;
 }
 
-/* Copies --listen and --auth to `options`. Returns false if --listen is invalid. 0.0.0.0 is invalid too, because the
- * server must know its address to check Host headers. */
+/* Stores --listen and --auth in `options`; --listen implies --auth. Returns false if --listen is invalid. 0.0.0.0 is
+ * invalid too, because the server must know its address to check Host headers. */
 static bool access_parse(struct supervisor_options *options)
 {
 	if (address && (!address_parse(address, &options->address) || !options->address))

@@ -129,9 +129,9 @@ static int serving_prepare(struct launch *launch)
 	return code;
 }
 
-/* Adds the default of `lokt mount` to options that were not saved by an earlier mount: allow_other for root, or the
- * fsname= of a private mount for other users. Without -o, a dead mount's own allow_other decides instead. No fsname= is
- * added if there is one already, since the later would override it. */
+/* Adds the default of `lokt mount` to options that were not saved by an earlier mount. Root gets allow_other, and any
+ * other user gets the fsname= that marks a private mount. But if a dead mount is replaced without -o, allow_other is
+ * added only if that mount had it. An existing fsname= is kept, since a second one would override it. */
 static void defaults_add(struct launch *launch)
 {
 	const bool for_all = launch->state == POINT_DEAD && !launch->wanted ? launch->allow_other

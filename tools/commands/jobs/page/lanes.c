@@ -161,8 +161,9 @@ static void runner_set(struct runner *runner, const struct run *run)
 		runner->group, run->names, run->group ? strnlen(run->names, SPEC_MAX) : 0) = '\0';
 }
 
-/* Marks the time that `run` waited for its lock. If this is the lane's longest wait so far and lasted at least
- * NOTABLE_MS, also records `blocker` as its cause. `blocker` is unknown if it is NULL or has no token. */
+/* Marks the time that `run` waited for its lock. Also records `blocker` as the cause, if the wait lasted at least
+ * NOTABLE_MS and is the lane's longest with a known cause. The cause is unknown if `blocker` is NULL or has no
+ * token. */
 static void wait_see(const struct lanes *lanes, struct lane *lane, const struct run *run,
 	const struct runner *blocker)
 {
