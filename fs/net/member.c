@@ -152,9 +152,9 @@ static void connection_close(struct etcd_member *member)
 	connection_reset(member, delay_ns);
 }
 
-/* Returns true if the connected server cannot serve calls, and a new connection may reach a better one. Even a single
- * IP address may be a load balancer. But if other servers are configured, such a connection is kept until the calls
- * stall, so that those are tried first. */
+/* Returns true if the connected server cannot serve calls, and reconnecting may reach a better one. That is possible if its
+ * name has several IP addresses. A single address may be a load balancer, but it is tried again only if no other server is
+ * configured. Otherwise this connection stays until its calls stall, so that the other servers are tried first. */
 static bool peer_is_useless(const struct etcd_member *member)
 {
 	const struct peer *peer = &member->peer;

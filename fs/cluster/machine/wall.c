@@ -137,9 +137,10 @@ static int64_t loss_of(
 	return llabs(lost_ms) > SLACK_MS ? lost_ms : 0;
 }
 
-/* Returns how much the sender's lead has grown since the last report of the session `last`, ignoring any shifts. If it
- * has not grown, an apparent loss is only the error in a shift that another host caused. The caller must then leave
- * that other host's lead alone, or the hosts would keep shifting each other's leads forever. */
+/* Returns how much the sender's lead has grown since the last report of the session `last`. It uses the two reports alone,
+ * without the corrections of leads_shift(). If the lead has not grown, the sender saw no new outage, and loss_of() shows only
+ * that an earlier correction by another host was too small. The caller must then not shift that host's lead, or the two
+ * hosts would correct each other forever. */
 static int64_t growth_of(
 	const struct machine *machine, const struct session *last, const struct batch *batch)
 {

@@ -7,7 +7,8 @@
 #include "note_index.h"
 
 #define FILES_MAX 64  /* the most descriptors on the mount that are read per process */
-#define FAMILY_MAX 64 /* the most ancestors that are searched for a hold's opener */
+/* The search for a hold's opener looks at this many processes at most: the process itself, and then its ancestors. */
+#define FAMILY_MAX 64
 
 /* The ancestors and open files of the process that asks for a lock. They are read from /proc only once a lost hold
  * conflicts. */

@@ -13,7 +13,8 @@
 #include "fs/system/proc/caller.h"
 #include "plain.h"
 
-#define MANY_FOLDERS UINT64_MAX /* in node::kept::planted: found in several folders */
+/* Stored in node::kept::planted instead of a folder's number, if the symbolic link was looked up in more than one folder. */
+#define MANY_FOLDERS UINT64_MAX
 
 enum follow {
 	FOLLOW_FREELY,

@@ -204,9 +204,9 @@ static void timeout_resolve(struct requeue *requeue)
 
 /* Prepares to repeat an interrupted request. Returns 0, or ECANCELED if a newer request with `latest` has replaced it.
  *
- * Only an identical request gets its place in the queue back, so the repeated request keeps its original timeout. But after a
- * pause of over a second, the mount starts that timeout anew. So a timer interrupts the request when the original time is up,
- * and the next call here sets a minimal timeout for one last request. */
+ * The request is repeated with its timeout unchanged, because only an identical request gets its place in the queue back.
+ * If it returns over a second after the interruption, as after Ctrl-Z, the mount counts that timeout from zero. To keep the
+ * original deadline, a timer interrupts the request then, and the next call here sets a minimal timeout for one last attempt. */
 static int pause_end(struct requeue *requeue)
 {
 	if (!requeue->waits)

@@ -77,7 +77,8 @@ static bool is_in_use(const struct mount *mount, const cJSON *lock)
 	return false;
 }
 
-/* Lists the mount's locks, or only those that is_in_use() accepts if `in_use` is true. Returns their number. */
+/* Lists the first few of the locks that are held, waited for or frozen, and returns their total number. With `in_use`, it
+ * considers only those that is_in_use() accepts. */
 static int locks_print(const struct mount *mount, const cJSON *status, bool in_use)
 {
 	int count = 0;

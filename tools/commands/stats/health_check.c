@@ -134,7 +134,8 @@ static void job_summary_merge(struct health_check *check, const struct job_summa
 	if (summary->last.token != check->last.token &&
 		run_end_ms(&summary->last) >= run_end_ms(&check->last) && summary->last.token)
 		check->last = summary->last;
-	/* A job's record does not say how the hold ended after an early failure. */
+	/* The command failed while other processes still held the lock, and jobs.json does not say how that hold ended.
+	 * The hold is over, so use RUN_GRANTED, which means that the end is unknown. */
 	if (check->last.state == RUN_OUTCOME && !check->running)
 		check->last.state = RUN_GRANTED;
 	if (summary->success_ms > check->success_ms) {
