@@ -58,8 +58,8 @@ static struct foothold foothold_find(const char *dir)
 	return foothold;
 }
 
-/* Tests whether the demo can write in `foothold`, by making a folder with a file of `size` bytes and removing both. access(2)
- * cannot tell, since a Lokt mount and /proc refuse a new folder even to root. Returns 0 or an errno. */
+/* Tests whether the demo can write in `foothold`, by making a folder with a file of `size` bytes and removing both.
+ * access(2) cannot tell, since /proc and parts of a Lokt mount refuse a new folder even to root. Returns 0 or an errno. */
 static int foothold_try(const struct foothold *foothold, off_t size)
 {
 	char folder[PATH_MAX + 16], file[sizeof(folder) + 8];
@@ -78,7 +78,8 @@ static int foothold_try(const struct foothold *foothold, off_t size)
 	return err;
 }
 
-/* Returns why this part of a Lokt mount cannot hold the demo, or NULL. files/ and run/ can hold a small mosaic. */
+/* Returns why this part of a Lokt mount cannot hold the demo, or NULL. The mosaic demo fits into files/ or run/ if its
+ * picture is small. */
 static const char *mount_objection(const struct foothold *foothold, const struct demo_needs *needs)
 {
 	if (needs->mounts)

@@ -1,5 +1,5 @@
-/* Defines the SHA-256 and base64 functions of libcrypto that core/ calls. Each one forwards to the real function, so that
- * libcrypto is loaded only at the first call. */
+/* Defines the SHA-256 and base64 functions of libcrypto that the program calls. Each one forwards to the real function, so
+ * that libcrypto is loaded only at the first call. */
 #define OPENSSL_SUPPRESS_DEPRECATED
 #include <openssl/evp.h>
 #include <openssl/opensslv.h>

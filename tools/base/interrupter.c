@@ -1,4 +1,4 @@
-/* See interrupter.h. The timer sends SIGURG, which is ignored by default. So it does not disturb an alarm(2) that the
+/* See interrupter.h. The timer sends SIGURG, which is ignored by default. Using SIGALRM would disturb an alarm(2) that the
  * process has inherited. */
 #include "interrupter.h"
 

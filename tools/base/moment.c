@@ -23,7 +23,7 @@ static bool is_year(long number)
 	return number >= 1970 && number <= 2099;
 }
 
-/* Returns true for four digits that may be a month and a day, in either order. */
+/* Returns true if both halves of a four-digit number are from 1 to 31, like a month and a day in either order. */
 static bool is_month_and_day(long number)
 {
 	return number / 100 >= 1 && number / 100 <= 31 && number % 100 >= 1 && number % 100 <= 31;
@@ -168,8 +168,8 @@ static bool time_read(const char **text, bool dated, struct tm *tm, int *ms)
 	return true;
 }
 
-/* Parses a time zone at `*text`, if there is one: an offset, "UTC", or a name of the local zone. Returns true if it has set
- * tm_gmtoff. A name of the local zone returns false, since it only says whether summer time applies. */
+/* Parses a time zone at `*text`, if there is one: an offset, "UTC", or a name of the local zone. Returns true if the caller
+ * must apply tm_gmtoff. For a name of the local zone, it sets tm_isdst and returns false. */
 static bool zone_read(const char **text, struct tm *tm)
 {
 	const char *const names[] = {tzname[0], tzname[1], "UTC"};

@@ -53,8 +53,8 @@ bool freezes_are_old(const struct mount *mount)
 	return spec_is_unknown(mount, "x@ignore=x");
 }
 
-/* An old daemon has no "all_freezes". It has the array "freezes", or a single "freeze" in the status of one name. cJSON sets
- * `string` only for an object's member, so that identifies the single freeze, which has no successor. */
+/* An old daemon has no "all_freezes". It has the array "freezes", or a single "freeze" in the status of one name. The single
+ * freeze has no successor. It is recognized by its key (`string`), which the elements of an array lack. */
 const cJSON *freezes_next(const cJSON *status, const cJSON *freeze)
 {
 	if (freeze)

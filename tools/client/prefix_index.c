@@ -1,6 +1,6 @@
-/* See prefix_index.h. The index keeps its entries sorted by prefix, and links each to the nearest earlier entry whose prefix
- * begins its own. A lookup finds the last entry that does not sort after the name, by binary search. Every prefix that
- * matches the name also begins that entry's prefix, so the links lead to all matches. */
+/* See prefix_index.h. The entries are sorted by prefix. Each links to the nearest earlier entry with an equal or more
+ * general prefix: "db-eu" may link to "db". A lookup finds the last entry that does not sort after the name, by binary
+ * search. All entries that match the name are on the chain of links that starts there. */
 #include "prefix_index.h"
 
 #include <stdlib.h>
@@ -15,7 +15,7 @@ struct prefix_entry {
 	size_t len;
 	const cJSON *item;
 	size_t position; /* of the item in its array */
-	/* The nearest earlier entry whose prefix begins this one's, or NULL. */
+	/* The nearest earlier entry whose prefix this entry's prefix starts with, or NULL. */
 	const struct prefix_entry *outer;
 };
 

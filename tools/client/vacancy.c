@@ -1,6 +1,6 @@
-/* See vacancy.h. In the status, a hold whose process the daemon cannot see looks like the hold of a job that has ended. A
- * daemon up to 0.6.0 cannot be asked which it is. The wait then has a time limit, and is skipped unless that daemon has just
- * started. */
+/* See vacancy.h. The status looks the same whether a hold's job has ended or the daemon cannot see its process, so this file
+ * asks the daemon with an ioctl. Daemons up to 0.6.0 lack that ioctl. With them, it waits only if the daemon has just
+ * started, and only for a limited time. */
 #include "vacancy.h"
 
 #include <errno.h>
@@ -16,9 +16,9 @@
 #include "client/mount/mount.h"
 
 #define NAP_MS 20
-/* The time limit for an old daemon. It keeps the holds of ended jobs for a second, and the rest is a margin. */
+/* How long to wait for an old daemon. That daemon keeps the holds of ended jobs for a second; the rest is a margin. */
 #define AWAIT_MS 2000
-/* A daemon counts as just started for this long, because that second begins only after it has replayed the log. */
+/* A daemon counts as just started for this long, because it replays its log before it begins to drop holds. */
 #define YOUNG_MS 30000
 
 int orphan_suspect_ask(const struct mount *mount, const cJSON *holder)

@@ -114,7 +114,7 @@ static const char *name_within(const char *path)
 }
 
 /* Copies NAME from a path such as locks/NAME to target::name, and returns TARGET_LOCK. Returns TARGET_NONE for any other
- * path. That includes a name with options, because the suggestion would lose them. */
+ * path, and if NAME has options, because advice to give the name alone would drop them. */
 static enum target_kind lock_guess(struct target *target, const char *path)
 {
 	const char *name = name_within(path);

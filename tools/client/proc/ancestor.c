@@ -9,10 +9,12 @@
 #include "holder.h"
 #include "process.h"
 
-/* Returns true if process `pid` has the hold that `holder` describes. A matching pid and start time prove that. But the pid
- * differs in a container, or if the process inherited the hold from a guard that has returned. The process must then have
- * the lock open or, since a --grace lease has no descriptor, be a guard or warden of `name`. That evidence counts if
- * LOKT_TOKEN has `named` the hold or, unless `strict` is true, if the process has the holder's start time. */
+/* Returns true if process `pid` has the hold that `holder` describes. A matching pid and start time prove that.
+ *
+ * The pid differs in a container, or if the process inherited the hold from a guard that has returned. Two other tests must
+ * then pass. First, LOKT_TOKEN has the hold's token (`named`), or `strict` is false and the start time matches. Second, the
+ * process has the lock open. A --grace lease has no descriptor, so for such a lease the process must instead be `lokt
+ * guard`, or its lokt-warden child, with `name` in its arguments. */
 static bool has_hold(int64_t pid, const cJSON *holder, const char *name, bool strict, bool named)
 {
 	const bool coeval = json_int(holder, "pid_start_ns", 0) == process_start_ns(pid);

@@ -156,8 +156,8 @@ static bool process_look(struct keeper_search *search, int64_t pid,
 	return any;
 }
 
-/* Returns true if the process that opened the hold no longer has it: the process has ended, or has no file of the mount open.
- * Returns false for an orphan, and for a holder whose kind is not "open". */
+/* Returns true if the process that opened the hold no longer has it: the process has ended, or has no file of the mount
+ * open. Returns false for an orphan (a hold of a mount that is gone), and for a holder whose kind is not "open". */
 static bool is_left(struct keeper_search *search, const cJSON *holder)
 {
 	const char *status = json_text(holder, "pid_status");
@@ -193,9 +193,11 @@ static void lock_note(struct keeper_search *search, const cJSON *lock)
 	}
 }
 
-/* Fills `keepers` for `left`, the oldest of a lock's holders in keeper_search::left. Its keepers are the processes that have
- * the lock open, are not older than its opener, and are not part of another hold. `*at` advances through keeper_search::seen,
- * in which the keepers' entries are moved together. Returns the first of those entries, or NULL. */
+/* Adds to `keepers` the pids of the processes that keep the hold `left` alive. They have the lock open, are not older than
+ * the hold's opener, and are not part of another hold. `left` must be the lock's first entry in keeper_search::left.
+ *
+ * Advances the index `*at` past this lock's entries in keeper_search::seen, and makes the keepers' entries there adjacent.
+ * Returns the first keeper's entry, or NULL. */
 static const struct presence *keepers_list(
 	struct keeper_search *search, const struct presence *left, size_t *at, cJSON *keepers)
 {

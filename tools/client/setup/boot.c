@@ -76,9 +76,11 @@ static bool is_first_start(const char *shown)
 	return fnmatch("*Job=[1-9]*", shown, 0) == 0 && strstr(shown, "Monotonic=0");
 }
 
-/* Returns true if the first start of this user's `unit` is still to come. cron sets no XDG_RUNTIME_DIR, and may run before
- * the user's systemd. If that systemd does not answer, the unit is pending if the user lingers and the machine is still
- * booting. The boot ends only after a lingering user's systemd has started, so the boot's state is read first. */
+/* Returns true if the first start of this user's `unit` is still to come. It sets XDG_RUNTIME_DIR, which a cron job lacks.
+ *
+ * A cron job may also run before the user's systemd answers. The unit then counts as pending if the machine is still booting
+ * and the user has lingering enabled; see loginctl(1). The boot's state is read first, because the user's systemd may start,
+ * and the boot may end, between the two questions. */
 static bool own_is_pending(const char *unit)
 {
 	char state[ANSWER], shown[ANSWER], runtime[64];
@@ -116,7 +118,7 @@ static bool is_of_lokt_mount(const struct mount_line *mounted, const cJSON *stat
 		process_is_named(json_int(json_object(status, "daemon"), "pid", 0), "loktfs");
 }
 
-/* Returns true if the caller's crontab has such a line as boot_cron_advise() writes. */
+/* Returns true if the caller's crontab has an @reboot line that runs loktfs or `lokt mount`. */
 static bool crontab_mounts(void)
 {
 	char answer[ANSWER];

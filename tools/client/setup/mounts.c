@@ -46,7 +46,7 @@ static void walk_end(struct mount_walk *walk)
 		fclose(walk->table);
 }
 
-/* Runs its body with `walk.at` set to each mount, in the order of mounting. The body may return. */
+/* Runs its body with `walk.at` set to each mount, in the order of /proc/self/mountinfo. The body may return. */
 #define mounts_each(walk)                                                                          \
 	for (struct mount_walk walk __attribute__((                                                \
 		     cleanup(walk_end))) = {.table = fopen("/proc/self/mountinfo", "re")};         \

@@ -120,9 +120,9 @@ static const char *note_path(char path[PATH_MAX], bool roots)
 	return home ? path : NULL;
 }
 
-/* Writes the path of this user's note for this host, which ends with the host name. Returns false for root's note, or unless
- * the shared note is on a network file system. The shared note, without a host name, is the latest from any host, and is the
- * fallback for a new or renamed host. */
+/* Writes the path of this user's note for this host, which ends with the host name. Such a note is used only if the shared
+ * note, at note_path(), is on a network file system. Returns false otherwise, and for root's note. Every host also writes
+ * the shared note, which is the fallback for a new or renamed host. */
 static bool note_path_own(char path[PATH_MAX], bool roots)
 {
 	char host[HOST_NAME_MAX + 1] = "";
@@ -291,8 +291,8 @@ static bool began_after_note(const char *options)
 	return lock.st_mtim.tv_nsec > note.st_mtim.tv_nsec;
 }
 
-/* Returns true if this user owns `point` and has run loktfs there, and writes the options of that mount. Returns false if a
- * noted mount or an earlier one in the home takes precedence. */
+/* Returns true if this user owns `point` and has run loktfs there, and writes the options of that mount. Returns false if
+ * another mount takes precedence: one that the user's note marks as IN_USE, or an earlier one in the home. */
 static bool was_mounted_by_hand(const char *home, const char *point, char options[PATH_MAX])
 {
 	char path[PATH_MAX];

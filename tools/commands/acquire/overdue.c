@@ -49,8 +49,8 @@ static void begin_say(const char *name, const struct request *request, bool leas
 	say("to stop watching it: %s jobs --forget %s", advice_lokt(), name);
 }
 
-/* Warns that this run counts for a watched job. The user may think that the name is only a lock, and the success of another
- * command would hide the job's failure. */
+/* Warns that this command is recorded as a run of a watched job. The user may think that the name is only a lock, and the
+ * success of another command would hide the job's failure. */
 static void counts_say(const char *name, int64_t old_ms, int64_t new_ms)
 {
 	char old[DURATION_TEXT], new[DURATION_TEXT];
@@ -187,7 +187,8 @@ struct watch_check {
 };
 
 /* Warns if `name` is not watched. For a new lease, it also warns if the job's last run ended without an exit code. After a
- * refusal it reads all records, because a look-up of jobs/NAME would hide that refusal in the file `why`. */
+ * refusal it reads all records, because a failed look-up of jobs/NAME would replace the refusal's explanation in the mount's
+ * file `why`. */
 static void name_confirm(
 	const struct watch_check *check, const cJSON *summary, const char *name, int64_t uid)
 {
@@ -236,13 +237,14 @@ void overdue_confirm(const struct grant *grant, const struct request *request, b
 	const struct watch_check check = {
 		.grant = grant, .refused = err != 0, .remind = lease && err == 0};
 
-	/* After any other error the mount may not answer, and the command fails with a message anyway. */
+	/* Skip the check after an error that refusal_is_held() does not list. The mount may not answer, and the command fails with
+	 * a message anyway. */
 	if (!request->overdue_ms || (err && !refusal_is_held(err)))
 		return;
 	if (!request_has_watch(request))
 		ignored_say(request->names,
 			"names and options together are limited to 255 bytes; shorten the names or the label");
-	else if (err == 0 && grant->ttl_ms) /* on a busy host the check could outlast that TTL */
+	else if (err == 0 && grant->ttl_ms) /* on a busy host the check could outlast the TTL */
 		free(timed_call_in_ttl(grant->ttl_ms, STDERR_FILENO, watch_check_run, &check));
 	else
 		watches_confirm(&check);

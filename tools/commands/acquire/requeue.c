@@ -52,12 +52,13 @@ struct supersede_search {
 	const struct requeue *requeue;
 	struct caller caller;
 	char name[NAME_MAX + 1]; /* the first of the names */
-	/* True if the log says of each grant since our request whether it had `latest`. */
+	/* The result of is_latest_logged(). */
 	bool logged;
 	bool found;
 };
 
-/* Returns true if a waiter or an event has the same user and the same lock names as our request. */
+/* Returns true if a waiter or an event has the same user and the same lock names as our request. The caller must have
+ * checked that `item` concerns our first name. */
 static bool is_rival(const struct supersede_search *search, const cJSON *item)
 {
 	const char *names = search->requeue->request->names;
@@ -72,8 +73,8 @@ static bool is_rival(const struct supersede_search *search, const cJSON *item)
 	return same && (size_t)json_count(item, "names") == names_count(names);
 }
 
-/* Returns true if the log says of each grant since our request whether it had `latest`. That needs LATEST_RULES, and no
- * change of the settings since the request, because the rules may have been older before the change. */
+/* Returns true if the log has recorded the option `latest` for the whole time since our request. That needs LATEST_RULES,
+ * and no change of the settings since the request, because the rules may have been older before the change. */
 static bool is_latest_logged(const struct requeue *requeue)
 {
 	char *summary = mount_summary(requeue->mount);
@@ -204,9 +205,10 @@ static void timeout_resolve(struct requeue *requeue)
 
 /* Prepares to repeat an interrupted request. Returns 0, or ECANCELED if a newer request with `latest` has replaced it.
  *
- * The request is repeated with its timeout unchanged, because only an identical request gets its place in the queue back.
- * If it returns over a second after the interruption, as after Ctrl-Z, the mount counts that timeout from zero. To keep the
- * original deadline, a timer interrupts the request then, and the next call here sets a minimal timeout for one last attempt. */
+ * The request is repeated with its timeout unchanged, because only an identical request gets its place in the queue back. If
+ * it is repeated over a second after the interruption, as after Ctrl-Z, the mount counts the timeout from zero. A timer
+ * therefore interrupts the request just after the original deadline. The next call of this function sets a minimal timeout
+ * for one last attempt. */
 static int pause_end(struct requeue *requeue)
 {
 	if (!requeue->waits)
@@ -269,8 +271,8 @@ int requeue_find_mount(struct mount *mount, const char *flag, struct request *re
 	return err == 0 && mount_accept(mount) ? CODE_OK : CODE_ERROR;
 }
 
-/* Waits until the requested locks are free on the user's private mounts. `text` names the holder. The wait goes on if that
- * mount dies or hangs, because its job may still run. Returns an exit code. */
+/* Waits until the requested locks are free on the user's private mounts. `text` names the holder. The wait goes on if a
+ * private mount dies or hangs, because the holder's job may still run. Returns an exit code. */
 static int private_await(struct requeue *requeue, char text[PRIVATE_TEXT], bool under_lease)
 {
 	if (requeue->request->latest) { /* only a queue knows which waiter is the latest */

@@ -48,7 +48,7 @@ static int teller_run(void *data)
 
 	if (!ends_with(waiting->waiter) || !nap(PATIENCE_S))
 		return 0;
-	signal(SIGCHLD, SIG_DFL); /* or waitpid() fails, and changes the waiter's errno */
+	signal(SIGCHLD, SIG_DFL); /* if ignored, waitpid() would set the waiter's errno */
 	copy_run(waiting_say, waiting);
 	while (waiting->news && waiting->news->pause_s > 0 && nap(waiting->news->pause_s))
 		copy_run(waiting_renew, waiting);

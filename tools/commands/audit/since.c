@@ -15,7 +15,8 @@
 #include "core/base/err.h"
 #include "explain/event.h"
 
-/* Clears the pointer to a name at `data` if the event concerns that lock. This is a callback for history_since(). */
+/* A callback for history_since(). `data` points to a lock's name, a `const char *`. Sets that name to NULL if the event
+ * concerns the lock. */
 static bool name_see(cJSON *event, void *data)
 {
 	const char **name = data;
