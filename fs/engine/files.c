@@ -277,7 +277,8 @@ static bool was_written(const struct file_request *request)
 		wire_order(request->unique);
 }
 
-/* Stores the bytes of an EVENT_WRITE, reports it to the engine, and notes it for the next server. Returns 0 or an errno. */
+/* Stores the bytes of an EVENT_WRITE, passes the event to the engine, and records the write for the next server.
+ * Returns 0 or an errno. */
 static int local_write(struct host *host, const struct proposal *edit, struct file_request *request)
 {
 	const struct node *node = node_find(host->engine, request->number);

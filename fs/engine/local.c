@@ -63,7 +63,7 @@ static void log_retry(struct host *host)
 		return;
 	}
 	journal_mended(&host->journal);
-	if (mended != 0) { /* the log continues in another directory */
+	if (mended != 0) { /* the log may now be in another directory */
 		files_clean(host);
 		files_compare(host, false);
 	}
@@ -75,9 +75,9 @@ static bool sync_is_wanted(const struct host *host)
 	return host->sync.restarted || host->sync.alarms != engine_alarms(host->engine);
 }
 
-/* Syncs the log after a watched job has failed, so that a power failure cannot hide that. It also syncs once after the server
- * has restarted. Each sync records how far the log is safe, and recovery ignores such a record from an earlier server. Without
- * a new one, it would report the lines that a power failure cut off as damage. */
+/* Syncs the log after a watched job has failed, so that a power failure cannot hide that. Also syncs once after the server
+ * has restarted, because each sync records how far the log is safe, and recovery ignores what an earlier server recorded.
+ * Without the new record, recovery would report the lines that a power failure cut off as damage. */
 static void background_sync(struct host *host, uint64_t now_ns)
 {
 	if (!sync_is_wanted(host) || now_ns < host->sync.next_ns)

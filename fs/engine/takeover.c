@@ -17,8 +17,8 @@
 /* The context and the counters for copying the state of `other` into `host`. */
 struct takeover_state {
 	struct host *host, *other;
-	uint64_t next_token; /* our next token at first; we may have granted any lower one */
-	uint64_t above;      /* a number above those of all files in both */
+	uint64_t next_token; /* the next token of `host` before the copying began */
+	uint64_t above;      /* higher than every file number in both logs */
 	unsigned leases, freezes;
 	struct files_joined files;
 };

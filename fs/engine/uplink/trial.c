@@ -25,8 +25,8 @@
 #define GLANCE_S 2  /* in place of CONNECT_S, if a load follows */
 #define STATUS_S 2  /* for reading the running server's status */
 
-/* The TTL of the lease of guard --grace 5m. Such a lease lasts as long as a loading server can keep its session, so
- * it needs no trial load. */
+/* The TTL of the lease that guard --grace 5m takes. A lease with at least this TTL needs no trial load, because it
+ * lasts as long as a server can keep its session while it loads the state. */
 #define LONG_TTL_MS 375000
 
 /* With a session_ttl up to this value, the session may expire in less than CONNECT_S seconds. */
@@ -34,7 +34,8 @@
 
 /* What the status of the running server says. */
 struct running_status {
-	/* The shortest TTL among the leases of this host's guard --grace; TIME_NONE if it has none, or 0 if no locks are listed. */
+	/* The shortest TTL of the leases that guard --grace holds on this host, or TIME_NONE if there are none. It is 0
+	 * if the status lacks the list "locks". */
 	uint64_t grace_ms;
 	bool uses_etcd; /* an etcd member has a leader, and reports no error */
 	bool serves;    /* the host's commits succeed */
@@ -138,8 +139,8 @@ static bool connection_works(const struct uplink_trial *trial, unsigned seconds,
 }
 
 /* Returns false after a message if this host could lose a lock while the new server connects and loads the state,
- * since that server renews no lease meanwhile. A host that can neither list its locks nor keep its session passes:
- * it has nothing to lose, and an upgrade may revive it. */
+ * since that server renews no lease meanwhile. A host that cannot list its locks and whose session has expired
+ * passes, since an upgrade may revive it. The exception is a host that has locks under the rules of 0.1.0. */
 static bool locks_survive(const struct uplink_trial *trial)
 {
 	const struct carry_head *head = carry_head_map(trial->carry);

@@ -56,7 +56,7 @@ bool trial_load(const struct uplink_options *options, const struct settings *set
 	struct trial trial = {0};
 	const struct cluster_ops ops = {now_read, call_send, .reloaded = ignore, .remember = ignore,
 		.say = say_ignore, .context = &trial, .draw = draw_nothing};
-	/* The highest logged.seq says that this host's audit log lacks no line, as for the running server. */
+	/* Set logged.seq to its maximum, so that the trial finds no line missing from this host's audit log. */
 	struct cluster_config config = {.card.ttl_ms = (uint32_t)options->ttl_ms,
 		.members = options->client.members,
 		.settings = *settings,

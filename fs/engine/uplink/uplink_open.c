@@ -23,7 +23,7 @@
 #define TELL_MS 60000 /* the least time between two warnings that etcd has refused a call */
 
 /* How long the server waits for etcd before it handles requests, in milliseconds. The first three waits start over
- * whenever another part of the state arrives. */
+ * whenever another part of the state arrives, up to an overall limit. */
 #define JOIN_MS 8000      /* for the session of a new mount */
 #define BG_MS 1000        /* the same with the option bg, which must not hold up a boot */
 #define RELOAD_MS 4000    /* for the state after a restart; then see serve/loading.h */
@@ -59,9 +59,9 @@ static void call_send(void *context, const struct etcd_call *call)
 }
 
 /* Saves the ids of this host, its cluster and etcd in the state file "cluster". The cluster's id and struct
- * last_join must be on the disk before a join (rules "cluster-id" and "twins" in ../../cluster/README.md), so this
- * waits for the disk then, when no session is at risk. Later changes need no wait, since the carry or etcd has them
- * too. */
+ * last_join must be on the disk before a join (rules "cluster-id" and "twins" in ../../cluster/README.md). This
+ * function therefore waits for the disk if the cluster's id or last_join::mount has changed and the host has no
+ * session yet. Other changes need no wait, since the carry or etcd has them too. */
 static void member_save(void *context)
 {
 	struct host *host = context;
@@ -234,8 +234,8 @@ void uplink_await(struct host *host, enum cluster_state state, uint64_t ms, uint
 	}
 }
 
-/* Reports that a new mount has no session. Returns true if it may mount anyway and join in the background. It may
- * not if etcd keeps refusing this host, since waiting does not fix that. */
+/* Reports that a new mount has no session. Returns true if the mount may go ahead and join later. That requires
+ * `background`, and that etcd does not keep refusing this host, since waiting does not fix a refusal. */
 static bool join_defer(const struct uplink *uplink, bool background)
 {
 	const char *trouble = cluster_trouble(uplink->cluster);
@@ -257,7 +257,7 @@ static bool join_await(struct host *host, bool background)
 	const uint64_t ms = background ? BG_MS : JOIN_MS;
 
 	uplink_await(host, CLUSTER_WAITING, ms, 8 * ms);
-	if (cluster_state(host->uplink->cluster) == CLUSTER_ENDED) /* it has said why */
+	if (cluster_state(host->uplink->cluster) == CLUSTER_ENDED) /* already reported */
 		return false;
 	cluster_resume(host->uplink->cluster);
 	if (!cluster_session(host->uplink->cluster))
@@ -307,15 +307,15 @@ static struct client *client_open(const struct uplink_options *options, struct h
 	return client;
 }
 
-/* Takes membership::persisted from the state directory, unless the previous server has left it. */
+/* Fills in `persisted` from the state file "cluster", unless the previous server has already filled it in. */
 static void persisted_load(struct persisted *persisted, const struct member *member)
 {
 	if (!persisted->cluster)
 		*persisted = (struct persisted){member->cluster, member->epoch, member->disowned};
 }
 
-/* Joins the cluster with a host whose journal is open as a copy. A new mount waits for its session. A new server for an old
- * mount (`again`) waits only a short time for the state. Returns false after a message. */
+/* Joins the cluster; call journal_open_copy() first. A new mount waits for its session. A restarted server (`again`)
+ * waits only a short time for the cluster's state. Returns false after a message if the mount must fail. */
 static bool uplink_join(struct host *host, const struct host_setup *setup, uint64_t floor)
 {
 	const struct cluster_ops ops = {now_read, call_send, answer_give, notice_give, lines_copy,

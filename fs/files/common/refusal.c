@@ -17,11 +17,11 @@
 
 #define REFUSALS 256
 #define KEEP_NS 600000000000 /* ten minutes */
-#define FAMILY_MAX 64        /* the most ancestors of a reader of "why" that are compared */
+#define FAMILY_MAX 64        /* the most processes in a struct reader, including the reader */
 
 struct refusals {
 	struct refusal last[REFUSALS];
-	struct asker asked[REFUSALS]; /* the last request of each thread, refused or not */
+	struct asker asked[REFUSALS]; /* the requests that refusal_outdate() has recorded */
 	uint64_t until_ns;            /* when the last refusal is forgotten */
 };
 

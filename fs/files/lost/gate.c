@@ -53,7 +53,8 @@ static uint32_t uid_of(const struct entrant *entrant)
 	return fuse_req_ctx(entrant->request->req)->uid;
 }
 
-/* Returns true if the engine answers a request without a new grant, because a name is frozen or it renews a lease. */
+/* Returns true if the engine would answer a request without a new grant: either a freeze refuses the request, or the
+ * request only renews a lease. */
 static bool needs_no_grant(const struct daemon *daemon, const struct entrant *entrant)
 {
 	const struct engine *engine = daemon->host.engine;

@@ -341,7 +341,7 @@ void file_lock_release(struct daemon *daemon, struct carry_file *file)
 	if (!daemon->stopping && may_unlock(daemon, &event)) {
 		if (file->holder)
 			end_fill(file->holder, &event);
-		else if (file->tid > 0) /* the opener was visible, but no holder is watched */
+		else if (file->tid > 0) /* the opener has a pid, but the holder is unknown */
 			event.reason = REASON_UNKNOWN;
 		host_step(&daemon->host, &event);
 	}

@@ -15,7 +15,8 @@
 #include "lost_lock.h"
 #include "plain.h"
 
-#define FAMILY_MAX 64 /* the most ancestors that are searched for a holder or an opener */
+/* The search for a holder or an opener looks at this many processes at most: the caller, and then its ancestors. */
+#define FAMILY_MAX 64
 
 struct locking {
 	struct request request;
@@ -142,7 +143,8 @@ static uint64_t locking_unique(const struct daemon *daemon, const struct request
 static const struct request_type lock_type = {
 	.done = locking_done, .unique = locking_unique, .interrupt = locking_interrupt};
 
-/* Returns true if a reader of a file may have to wait behind a writer. In a cluster a writer may be on its way. */
+/* Returns true if a reader of a file may have to wait behind a writer. In a cluster, a writer's request may
+ * not have reached this host's engine yet. */
 static bool may_be_contended(const struct daemon *daemon, uint64_t file)
 {
 	if (!daemon->host.backend->commits_later)

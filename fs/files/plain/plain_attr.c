@@ -95,7 +95,8 @@ double plain_timeout(const struct daemon *daemon)
 
 void plain_reply_entry(struct daemon *daemon, fuse_req_t req, struct node *node)
 {
-	/* The kernel has to look up a name each time, because only the server knows who may search its folder. */
+	/* The kernel may cache only the names of the top folders. It must look up any other name each time, because
+	 * only the server knows who may search the folder that contains it. */
 	struct fuse_entry_param entry = {.ino = plain_inode(node),
 		.entry_timeout = node->number < NODE_FIRST ? ATTR_FOREVER : 0,
 		.attr_timeout = plain_timeout(daemon)};
