@@ -76,8 +76,8 @@ static void acks_print(const char *name, int64_t asked, const cJSON *before, con
 		printf("%s (%s) is not in trouble\n", name, user);
 }
 
-/* Prints the result of --forget: which users' jobs were forgotten, and which are still watched. An admin's --forget
- * also ends other users' watches, while an ordinary user's leaves them in place. */
+/* Prints the result of --forget: which users' jobs were forgotten, and which are still watched. Which users it affects
+ * depends on --user and on the caller's rights; see records_forget(). */
 static void forgotten_print(const char *name, const cJSON *before, const cJSON *after)
 {
 	char user[USER_TEXT];

@@ -69,7 +69,7 @@ static const char *now_text(const struct job_row *row)
 	return str_if(row->declared, "declared for %s", declared_takers(row->declared).text);
 }
 
-/* Returns how long a job has been overdue, or "" if only the clock is wrong. */
+/* Returns how long a job has been overdue. Returns "" if it is not overdue, or if the cause is a wrong clock. */
 static const char *lateness_text(const struct job_row *row)
 {
 	if (row->health != HEALTH_OVERDUE || cause_find(row).kind == CAUSE_CLOCK)

@@ -129,9 +129,10 @@ static int serving_prepare(struct launch *launch)
 	return code;
 }
 
-/* Adds the default of `lokt mount` to options that were not saved by an earlier mount. Root gets allow_other, and any
- * other user gets the fsname= that marks a private mount. But if a dead mount is replaced without -o, allow_other is
- * added only if that mount had it. An existing fsname= is kept, since a second one would override it. */
+/* Adds the default of `lokt mount` to launch::options, when no saved options are used. A mount for all users gets
+ * allow_other, unless it has allow_root. The mount is for all users if root makes it; a dead mount that is replaced
+ * without -o keeps its setting instead. An ordinary user's private mount gets the fsname= that marks it as private,
+ * unless the options have an fsname= already. */
 static void defaults_add(struct launch *launch)
 {
 	const bool for_all = launch->state == POINT_DEAD && !launch->wanted ? launch->allow_other
@@ -196,8 +197,8 @@ static bool novelty_check(const struct launch *launch, const char *had)
 	return false;
 }
 
-/* Warns about the earlier options `had` that the new mount changes or leaves out. If `noted` is false, the earlier
- * mount saved no options; it then warns if an older loktfs has used the state directory. */
+/* Warns about the earlier options `had` that the new mount changes or leaves out. `noted` is false if no options were
+ * saved. In that case, unless -o was given, this warns if an older loktfs has used the state directory. */
 static void losses_say(const struct launch *launch, const char *had, bool noted)
 {
 	char lost[LAUNCH_OPTIONS] = "";
@@ -222,8 +223,8 @@ static void search_allow(const char *folder)
 }
 
 /* Creates the mount point. Returns 0, or an errno after a message. Others get search permission, because fusermount3
- * looks up the mount point as root, which counts as "others" on NFS with root_squash. The default folders get it even
- * if they exist, since earlier versions created them with mode 0700. */
+ * looks up the mount point as root, which counts as "others" on NFS with root_squash. ~/.local/mnt and the default mount
+ * point in it get that permission even if they exist, since earlier versions created them with mode 0700. */
 static int point_make(const struct launch *launch)
 {
 	const char *point = launch->point;

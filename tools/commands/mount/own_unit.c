@@ -26,8 +26,8 @@
 #include "unit_progress.h"
 
 /* The fixed part of the unit file. The unit has no main process, since each of the daemon's two processes replaces the
- * other if it dies. So systemd sees no failure if both are killed. Instead, ExecStopPost runs DEAD_TEST, which fails if
- * a dead mount is left, and that restarts the unit. */
+ * other if it dies. To let systemd notice that both were killed, ExecStopPost runs DEAD_TEST. That command fails if a
+ * dead mount is left, and systemd then restarts the unit. */
 #define UNIT_HEAD                                                                                  \
 	"# Written by lokt mount, which replaces it. lokt unmount removes it.\n"                   \
 	"[Unit]\nDescription=Lokt lock service\nDocumentation=man:lokt(1)\n"                       \

@@ -22,8 +22,9 @@
 #define DROP_IN "lokt-mount.conf"
 #define STOCK_END "state=%S/lokt/%i $OPTIONS %f"
 #define JOURNAL_TEXT 16384
-/* A stalled journald must not hold up the command. It makes new lines readable before it syncs them, so the wait for
- * `journalctl --sync` can be short. Reading gets more time, since a large journal on a cold disk is slow. */
+/* Time limits that keep a stalled journald from holding up the command. The limit for `journalctl --sync` is short,
+ * since journald makes new lines readable before it syncs them. Reading gets more time, since a large journal on a cold
+ * disk is slow. */
 #define JOURNAL_SYNC_MS 2000
 #define JOURNAL_READ_MS 15000
 
@@ -170,7 +171,8 @@ static bool options_try(const struct launch *launch, const struct unit_attempt *
 			ctrl_c_systemctl(false, "daemon-reload", NULL, false));
 	const bool done = loaded && ctrl_c_level() == INTERRUPT_NONE && act(attempt);
 
-	/* Remove a drop-in without options only after success. On a full disk, a removed file could not be restored. */
+	/* After a failure, restore the earlier drop-in. A drop-in that sets no options is removed, but only after
+	 * success, since a removed file could not be restored on a full disk. */
 	if (changes && (!done || !*extras)) {
 		drop_in_settle(path, done ? NULL : earlier);
 		if (!done && attempt->was_starting)

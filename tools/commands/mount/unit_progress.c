@@ -26,7 +26,7 @@ bool unit_is_starting(bool user, const char *unit)
 		return true;
 	program_call(ARGV("systemctl", manager, "show", "--property=ActiveState", "--value", unit),
 		state, sizeof(state), true);
-	/* Without a stop job, a unit deactivates only to clean up between two attempts. */
+	/* There is no stop job, so assume that a "deactivating" unit is cleaning up between two attempts. */
 	return strcmp(state, "activating") == 0 || strcmp(state, "deactivating") == 0;
 }
 

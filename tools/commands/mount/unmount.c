@@ -99,8 +99,8 @@ static int locks_print(const struct mount *mount, const cJSON *status, bool in_u
 	return count;
 }
 
-/* Lists the PID files and other lock files in run/ whose process still runs, and returns their number. After an
- * unmount, such a process could not remove its file. */
+/* Lists up to SHOWN of the PID files and other lock files in run/ whose process still runs, and returns how many it has
+ * listed. After an unmount, the process could not remove its file. */
 static int files_print(const struct mount *mount)
 {
 	char run[PATH_MAX];
@@ -144,9 +144,9 @@ static bool is_lock_of(const char *link, const void *locks)
 	return mounts_is_within(link, locks);
 }
 
-/* Lists the processes that may hold one of the mount's locks, and returns their number. This is for a mount that cannot
- * list its locks, as while a cluster host loads. Every lease renewer is included, since /proc does not show which mount
- * it uses. */
+/* Lists up to SHOWN of the processes that may hold one of the mount's locks, and returns their total number. This is
+ * for a mount that cannot list its locks, as while a cluster host loads. Any process that renews a lease counts, since
+ * /proc does not show which mount it uses. */
 static int suspects_print(const struct mount *mount)
 {
 	char locks[PATH_MAX];
@@ -205,8 +205,8 @@ static bool daemon_end(struct launch *launch, const cJSON *status, pid_t server)
 	return false;
 }
 
-/* Reports the unmount. `left` and `watched` count the locks and watches that a remount would restore. The advice names the
- * mount point, since plain `lokt mount` could choose another one, which lacks them. */
+/* Reports the unmount. `left` and `watched` count the locks and watches that a remount would restore. The advice names
+ * the mount point, since `lokt mount` without DIR could choose a different one. */
 static void end_print(const char *point, int left, int watched)
 {
 	/* Output to a pipe keeps the older wording, which scripts may match. */

@@ -138,7 +138,8 @@ static int watch_compare(const void *x, const void *y)
 	return strcmp(a->name, b->name);
 }
 
-/* Prefixes are compared in reverse. A '*' sorts before every character of a name, so that puts "ab*" before "a*". */
+/* Two prefixes are sorted in descending order. That puts "ab*" before "a*", since '*' is less than every character of a
+ * name. */
 int pattern_compare(const char *a, const char *b)
 {
 	if (pattern_is_prefix(a) != pattern_is_prefix(b))
@@ -180,8 +181,8 @@ struct watch *archive_find_watch(const struct archive *archive, const struct wat
 		job, archive->watches.at, archive->watches.count, sizeof(*job), watch_compare);
 }
 
-/* Any form of RFC 3339 is accepted, since a tool may have rewritten the export. A time without a zone is refused,
- * because its meaning would depend on the machine. */
+/* The time need not be spelled as `lokt export` writes it, since a tool may have rewritten the export. A time without a
+ * zone is refused, because its meaning would depend on the machine. */
 int64_t json_time(const cJSON *object, const char *key)
 {
 	const char *text = json_text(object, key);

@@ -147,8 +147,8 @@ static bool seats_agree(const struct seat *a, const struct seat *b)
 		(a->slots > 1 ? a->slot < 0 || a->slot != b->slot : a->shared && b->shared);
 }
 
-/* Reports the imported leases that cannot share their lock with another seat. With the seats sorted by name and slot,
- * it is enough to compare neighbours. A lease that conflicts at several slots of a name is reported once. */
+/* Reports the imported leases that cannot share their lock with another seat. It sorts the seats by name and slot, and
+ * compares neighbours. If a lease takes several slots of a name, its consecutive conflicts are reported as one. */
 static void modes_check(struct seats *seats, size_t *found)
 {
 	const struct seat *a = NULL, *told = NULL;
@@ -170,8 +170,8 @@ static void modes_check(struct seats *seats, size_t *found)
 	}
 }
 
-/* Reports each pool that the import would overfill. modes_check() can miss that, since some holders have no slot
- * numbers. The seats must be sorted by name. */
+/* Reports each lock with several slots on which the import would use more slots than there are. modes_check() can miss
+ * that, since some holders have no slot numbers. The seats must be sorted by name. */
 static void pools_check(const struct seats *seats, size_t *found)
 {
 	const struct seat *const end = seats->at + seats->count;

@@ -124,8 +124,8 @@ static bool terms_send(const struct transfer_mount *transfer, const struct archi
 	return true;
 }
 
-/* Sends watches to the mount. If the mount already has a watch, it keeps its own --overdue-after and takes only the
- * job's failed or overdue state, so the watch is sent only if there is such a state. Returns false after a message. */
+/* Sends watches to the mount. Returns false after a message. A watch that the mount has already is sent only if it
+ * carries a failed or overdue state: the mount takes that state, and keeps its own --overdue-after. */
 static bool watches_send(
 	const struct transfer_mount *transfer, const struct watch *watches, size_t count)
 {

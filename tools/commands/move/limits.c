@@ -70,8 +70,9 @@ static int64_t owner_of(const struct archive *archive, const struct file *file)
 	return (target ? target : file)->stat.st_uid;
 }
 
-/* Charges the archive's files to max_files and max_space. The importer owns each new file until it is handed to its
- * user, so the importer also needs room for one such file, and for the longest target of such a symbolic link. */
+/* Charges the archive's files to max_files and max_space. A file for another user belongs to the importer until its
+ * owner is changed. So the importer is charged for one extra file, and for the longest target among the symbolic links
+ * for other users. */
 static void files_charge(struct charge_list *charges, const struct archive *archive, bool imported)
 {
 	uint64_t lent_files = 0, lent_kib = 0;

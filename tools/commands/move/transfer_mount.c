@@ -170,7 +170,8 @@ static struct term *term_add(struct archive *archive, enum term_kind kind, const
 	term->until_ms = json_time(json, "expires_at");
 	for (size_t i = 0; i < RUN_KEYS; i++)
 		term->run[i] = json_int(json, run_keys[i].key, -1);
-	/* If the run is still going, it may yet succeed on this mount, so leave out "attempt". */
+	/* Leave out the cooldown's "attempt", which is run[0], if the run that began the cooldown is still going and
+	 * may yet succeed. */
 	if (cJSON_HasObjectItem(json, "running"))
 		term->run[0] = -1;
 	return term;

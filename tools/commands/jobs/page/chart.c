@@ -18,12 +18,13 @@
 #define FLOOR 20 /* the y coordinate of the bottom of the bars */
 #define BAR_LEAST 4
 #define BAR_MOST 14
-#define SCALE_LEAST_MS                                                                             \
-	1000 /* the bars of a quicker job stay low, so that its jitter does not show */
+/* The shortest duration that can get the highest bar. This keeps the jitter of very short runs from showing. */
+#define SCALE_LEAST_MS 1000
 #define PATH_TEXT (LANE_COLUMNS * sizeof("M720 20v-14h720v14z"))
 #define NOTE_TEXT 512
 
-/* How a mark is drawn. The height of a SCALED_BAR grows with the duration of the longest run in its column. */
+/* How a mark is drawn. The height of a SCALED_BAR grows with the duration of the longest run in its column that has
+ * ended without failing. */
 enum shape { BAR, SCALED_BAR, LINE, DOT };
 
 /* The SVG paths that make up a lane, from back to front. `style` is a class in style.css. */
@@ -176,7 +177,8 @@ static void lane_put(struct markup *markup, const struct lane *lane, size_t byte
 	markup_put(markup, "lane-end", NULL);
 }
 
-/* Returns true if a row shows the text of the board's column NOW. A job in trouble has that text on its card instead. */
+/* Returns true if the page's row for a job should show the text of the column NOW of the `lokt jobs` table. A job in
+ * trouble has that text on its card instead. */
 static bool row_has_news(const struct job_row *row)
 {
 	const bool used = row->lock.holders + row->lock.waiters > 0;

@@ -142,7 +142,7 @@ static void freeze_see(struct sorter *sorter, const struct run *run)
 
 	if (run->state != RUN_THAWED) {
 		freeze_open(sorter, run);
-	} else if (!known) { /* the freeze began before the complete part of the log */
+	} else if (!known) { /* the freeze's start is missing from the log */
 		struct run freeze = *run;
 
 		freeze.at_ms = sorter->lanes->query.coverage.complete_ms;
