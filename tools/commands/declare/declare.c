@@ -144,7 +144,8 @@ static void rights_apply(const struct wish *wish, struct declared_file *file)
 		file->mode |= S_IWGRP;
 	}
 	if (wish->everyone && !(file->mode & S_IWGRP))
-		file->gid = 0; /* root's group, since the file's group may also freeze */
+		/* Use root's group, since the file's group gets write access and could then freeze the lock. */
+		file->gid = 0;
 	if (wish->everyone)
 		file->mode |= S_IWGRP | S_IWOTH;
 }

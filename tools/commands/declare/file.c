@@ -191,8 +191,8 @@ static int file_create(const struct mount *mount, int dir, const struct declared
 	return code;
 }
 
-/* The slots and the overdue time are part of the file's name. The rename comes before the other changes, since it is
- * the step that the mount refuses most often. */
+/* The slots and the overdue time are part of the file's name. The rename comes first, so that nothing else has
+ * changed if the mount refuses it. */
 int declared_put(const struct mount *mount, int dir, const struct declared_file *old,
 	const struct declared_file *new)
 {

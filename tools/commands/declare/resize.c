@@ -10,8 +10,8 @@
 
 #define LABEL "resize"
 
-/* Prints how to empty a lock so that it can be resized: freeze it, and wait for its holders. A freeze does not turn
- * away waiters that use --wait, so if the lock is frozen already, they are listed too. */
+/* Prints how to empty a lock so that it can be resized: freeze it, and wait for its holders. If the lock is frozen
+ * already, this also lists its waiters, since a freeze does not turn away those that use --wait. */
 static void steps_say(const struct lock_view *lock)
 {
 	const char *lokt = advice_lokt(), *name = lock->name;

@@ -196,7 +196,7 @@ static bool args_read(struct guard *guard, struct args *args, int argc, char **a
 }
 
 /* Parses the arguments. If rewrite_make() can correct a mistake in them, prints the corrected command as advice and
- * returns false. The correction is parsed and checked first, so the advice is never a command that guard would refuse. */
+ * returns false. If the correction itself fails args_read(), that error is printed instead of the advice. */
 static bool line_read(
 	struct guard *guard, struct args *args, int argc, char **argv, const char *why, int *code)
 {

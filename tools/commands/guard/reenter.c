@@ -58,9 +58,9 @@ static bool is_timed(const struct request *request)
 	return request->timeout_ms > 0 && request->timeout_ms != DURATION_NONE;
 }
 
-/* Checks that the mount can show whether an ancestor holds the lock `name`. Returns 0 if it can or if there is no
- * reason to wait for it, otherwise an errno, or -1 after a message. Under a guard --grace it also syncs with etcd,
- * since a host that has just started may not know of the lease yet. */
+/* Checks that the mount can show whether an ancestor holds the lock `name`. Returns 0 if it can, or if there is no
+ * reason to wait for the mount. Otherwise returns an errno, or -1 after a message. Under a guard --grace this also
+ * syncs with etcd, since a host that has just started may not know of the lease yet. */
 static int doubt_find(struct mount *mount, const char *flag, const char *name)
 {
 	const enum cover cover = cover_find(name);

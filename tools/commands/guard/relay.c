@@ -67,7 +67,8 @@ bool relay_next(struct relay *relay, struct delivery *signal)
 
 void relay_reaped(struct relay *relay, int status)
 {
-	if (WIFSTOPPED(status)) /* the group was stopped, and guard may be continued alone */
+	/* The witness stops with guard's process group. Continue it, since a later SIGCONT may go to guard alone. */
+	if (WIFSTOPPED(status))
 		kill(relay->witness, SIGCONT);
 	else if (!WIFCONTINUED(status))
 		relay->witness = 0;

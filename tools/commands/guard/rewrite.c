@@ -253,7 +253,8 @@ static void timeout_drop(struct rewrite *rewrite, int at)
 }
 
 /* Appends `--` and the command, or the placeholder COMMAND if there is none. If no arguments are left, it appends
- * nothing after -c, or if the lock name is a descriptor number, for which command_choose() has its own message. */
+ * nothing in two cases: -c has given the command, or the lock name is a descriptor number, for which
+ * command_choose() has its own message. */
 static void command_add(struct rewrite *rewrite, const struct reading *old, bool descriptor)
 {
 	const bool dashes = old->at < old->argc && is(old->argv[old->at], "--");

@@ -73,8 +73,9 @@ struct warden warden_make(const struct duty *duty)
 
 /* If the command has exited by itself, excludes from the job the leftover processes that lack the hold's descriptor.
  *
- * A nested guard --reenter stays in the job while the hold exists. Outside the job, that guard would notice the end of the
- * hold only after the next holder has started. Once --max-time has passed, it stays after a break too. */
+ * A nested guard --reenter stays in the job while the hold exists. Outside the job, that guard would notice the end
+ * of the hold only after the next holder has started. Once --max-time has passed, the nested guard stays in the job
+ * even if the hold was broken. */
 static void bystanders_spare(const struct warden *warden, struct warden_effects *fx)
 {
 	if (warden->command >= COMMAND_IN_DOUBT && !warden->cut_short && warden->job == JOB_LIVES &&
@@ -83,8 +84,8 @@ static void bystanders_spare(const struct warden *warden, struct warden_effects 
 			.nested = warden->verdict.state == STATE_HELD || warden->overtime);
 }
 
-/* Sends SIGKILL to the job, and schedules the next round. If guard is PID 1, the first round also pauses the whole
- * container, unless guard is about to exit. Otherwise, under a CPU limit, a busy job would starve the search for its
+/* Sends SIGKILL to the job, and schedules the next round. If guard is PID 1 and not about to exit, the first round
+ * also pauses the whole container. Without that pause, a busy job under a CPU limit would starve the search for its
  * processes. */
 static void job_finish(struct warden *warden, struct warden_effects *fx)
 {
@@ -201,10 +202,10 @@ static void outcome_report(struct warden *warden, struct warden_effects *fx)
 	EMIT(fx, DO_OUTCOME, .outcome = warden->outcome);
 }
 
-/* Returns true if the warden must keep its descriptor of the hold for as long as the job has one. The warden needs it
- * to report a failure that --max-time or the hold's deadline may still cause. After --max-time it still needs it, for a
- * guard --reenter that starts late. In other cases it closes the descriptor early, since keeping it delays the release
- * until the next search. */
+/* Returns true if the warden must keep its descriptor of the hold for as long as the job has one. The descriptor
+ * serves to report a failure that --max-time or the hold's deadline may still cause. After --max-time, it keeps the
+ * lock for a guard --reenter that starts late. In other cases the warden closes its descriptor early, so that the
+ * release need not wait for the next descriptor_search(). */
 static bool descriptor_is_needed(const struct warden *warden)
 {
 	const struct duty *duty = warden->duty;

@@ -13,7 +13,9 @@
 
 struct message {
 	pthread_t writer;
-	struct message *previous; /* or NULL; `writer` joins its thread and frees it */
+	/* The message before this one, or NULL. This message's thread waits until that message is written, and frees
+	 * it. */
+	struct message *previous;
 	char text[REPORT_TEXT];
 };
 

@@ -38,7 +38,8 @@ struct loop {
 	bool childless;
 };
 
-/* Sends a report to guard. If guard is gone, prints the report and writes it to the system log instead. */
+/* Sends a report to guard. If guard is gone, prints the report and writes it to the system log instead, except for
+ * REPORT_STOPPED. */
 static void report_send(const struct loop *loop, struct report report, struct survivors survivors)
 {
 	char text[REPORT_TEXT];
@@ -192,7 +193,7 @@ static void step(struct loop *loop, const struct warden_event *event)
 		STEP(loop, ON_SEARCHED, .found = results.found);
 }
 
-/* Returns true if `sig` ends the job. It does not if guard's caller ignores it, as nohup(1) does. */
+/* Returns true if `sig` asks a process to end, unless guard was started with that signal ignored, as under nohup(1). */
 static bool is_fatal(int sig)
 {
 	struct sigaction action;
@@ -249,9 +250,9 @@ static void children_reap(struct loop *loop)
 	loop->childless = pid < 0;
 }
 
-/* Reads the warden's pending signals, reaps its children, and forwards the signals whose reach is now known (see
- * relay.h). It ignores signals that the warden caused itself, such as SIGPIPE from writing a message. After the command
- * has ended, it stops the witness once no other child is left. */
+/* Reads the warden's pending signals, reaps its children, and forwards each signal once it is known which processes
+ * have received it already (see relay.h). It ignores signals that the warden caused itself, such as SIGPIPE from
+ * writing a message. After the command has ended, it kills the witness (see witness.h) once no other child is left. */
 static void signals_read(struct loop *loop)
 {
 	struct signalfd_siginfo info;
