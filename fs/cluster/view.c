@@ -44,8 +44,8 @@ const char *cluster_host_name(const struct cluster *cluster, uint32_t host)
 }
 
 /* Returns true if `session`, which has this host's id and boot id, is from another machine that started from the same
- * memory snapshot. Such a machine may even have the same pids. The sign is that its mount has committed since this
- * mount joined, which an earlier mount on this machine has not. */
+ * memory snapshot. That machine may even have the same pids. The sign is that `session` belongs to another mount, and
+ * has committed a batch since this mount joined. */
 static bool is_of_copy(const struct cluster *cluster, const struct session *session)
 {
 	const struct last_join *last_join = &cluster->config.last_join;

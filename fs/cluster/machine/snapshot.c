@@ -224,8 +224,8 @@ static void series_pack(struct pack *pack, struct series *series)
 	}
 }
 
-/* Returns true if each loaded file has a struct file_delta_span, which shows that it came from the deltas. A file that
- * only the engine's saved state has brought makes the checkpoint invalid. */
+/* Returns true if each loaded file has a struct file_delta_span, which shows that the file came from a delta. A
+ * checkpoint is invalid if a file appears only in the engine's saved state. */
 static bool files_have_spans(const struct machine *machine)
 {
 	for (const struct node *node = node_after(machine->engine, NODE_ROOTS); node;

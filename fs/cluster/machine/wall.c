@@ -23,7 +23,8 @@
 /* Tells leads_shift() to shift the leads however recently they were reported. */
 #define ALL UINT64_MAX
 #define VOTES 15
-#define VOTERS 45 /* only this many of the oldest live sessions are asked for a vote */
+/* From version 2 of the rules on, the search for trusted leads stops after this many of the oldest live sessions. */
+#define VOTERS 45
 
 static int64_t ms_of(uint64_t ns)
 {
@@ -50,8 +51,9 @@ static bool is_idle(const struct machine *machine, const struct session *session
 		rules_of(machine)->elders;
 }
 
-/* Returns the median lead of the sessions in doubt if `doubted` is true, and otherwise of the trusted sessions. Of two
- * middle values it takes the lower (rule "cluster-time" in ../README.md). */
+/* Returns the median of up to VOTES leads, from `sender` and the oldest live sessions. Uses the sessions in doubt if
+ * `doubted` is true, and otherwise the trusted ones. Of two middle values it takes the lower (rule "cluster-time" in
+ * ../README.md). */
 static int64_t wall_lead(const struct machine *machine, const struct session *sender, bool doubted)
 {
 	int64_t leads[VOTES] = {sender->wall_lead_ms};
@@ -84,9 +86,9 @@ static void wall_set(struct machine *machine, const struct session *sender)
 		now->wall_ms = wall_ms;
 }
 
-/* Adds `ms` to the leads that were reported before batch number `before`. That includes a lead which is shifted
- * already, even if a delayed batch of its host has come since. A positive `ms` skips the sessions in doubt, because
- * their leads already include the lost time. */
+/* Adds `ms` to the lead of each session whose last batch precedes batch number `before`, or whose lead is shifted
+ * already (session::shift_ms). A positive `ms` skips the sessions in doubt, because their leads already include the
+ * lost time. */
 static void leads_shift(struct machine *machine, int64_t ms, uint64_t before)
 {
 	if (ms == 0)
@@ -118,7 +120,8 @@ static int64_t passed_ms(const struct session *last, const struct batch *batch)
 	return ms_of(batch->report.sent_ns) - ms_of(last->report.sent_ns);
 }
 
-/* Returns true if neither of a host's clocks has jumped between the last report of its session `last` and `batch`. */
+/* Returns true if a host's wall clock and CLOCK_BOOTTIME have advanced equally, within SLACK_MS, between the last
+ * report of its session `last` and `batch`. */
 static bool clocks_agree(const struct session *last, const struct batch *batch)
 {
 	return llabs(batch->report.wall_ms - last->report.wall_ms - passed_ms(last, batch)) <=
@@ -148,8 +151,9 @@ static int64_t growth_of(
 		(ms_of(machine->now.mono_ns) - ms_of(last->last_ns));
 }
 
-/* Returns the largest loss, in ms, that clock drift since the last report of the session `last` can explain. A session
- * that sends only beats may have drifted for a long time, so the period is capped at a TTL only for a join. */
+/* Returns the largest result of loss_of() that clock drift since the last report of the session `last` can explain. For
+ * a join, at most one TTL of drift counts. Other batches have no such limit, because a session that sends only beats
+ * may have drifted for a long time. */
 static int64_t drift_of(const struct session *last, const struct batch *batch)
 {
 	const int64_t most_ms = batch->kind == BATCH_JOIN ? last->card.ttl_ms : LEAD_MAX;
@@ -286,10 +290,10 @@ static bool has_witness(const struct machine *machine, const struct session *joi
 	return false;
 }
 
-/* Trusts the clocks of the sender and of the other sessions in doubt, although no trusted host has seen their joins. If
- * their median is ahead of the cluster's time of day, the difference counts as an outage and is added to the other
- * leads. A median that is behind shifts nothing, because an outage can only make the cluster's time of day fall
- * behind. */
+/* Trusts the clocks of the sender and of each other session in doubt that has sent a batch after its join, without
+ * waiting for a trusted host to see those joins. If their median lead is ahead of the cluster's, the difference counts
+ * as an outage and is added to the trusted leads. A median that is behind shifts nothing, because an outage can only
+ * make the cluster's time of day fall behind. */
 static void doubted_believe(struct machine *machine, struct session *sender, struct now before)
 {
 	const int64_t lead_ms = before.wall_ms - ms_of(before.mono_ns);
@@ -313,8 +317,9 @@ static void doubt_end(struct machine *machine, struct session *joiner)
 	joiner->doubt_ns = 0;
 }
 
-/* Ends the doubt about each session whose join another trusted host has seen. Hundreds of sessions may be in doubt, so
- * `seen`, the furthest that any trusted host has read, lets the loop skip the joins that none has seen. */
+/* Ends the doubt about each session that has sent a batch after its join, if a trusted host has seen that join. `seen`
+ * is the last batch that any trusted host has applied. Later joins are skipped without a search, because hundreds of
+ * sessions may be in doubt. */
 static void doubts_end(struct machine *machine)
 {
 	uint64_t seen = 0;

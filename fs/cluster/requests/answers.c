@@ -2,8 +2,8 @@
 #include "core/rules/hosts.h"
 #include "fs/cluster/requests/state.h"
 
-/* The longest that a request to break a hold waits for the holder's host to end the hold. The kernel blocks locks/
- * meanwhile. */
+/* The longest that a request to break a hold waits for the holder's host to end the hold. The kernel keeps the folder
+ * locks/ locked during that wait. */
 #define BREAK_NS (1000 * MS)
 /* If a hold's TTL passes while a renewal is pending, the hold is checked again after this time. */
 #define RENEWAL_NS (20 * MS)

@@ -32,7 +32,7 @@ void batch_delay_grant(struct cluster *cluster, uint64_t id)
 }
 
 /* Returns true if `event` is a release that may wait to share a batch with the next request. That is so if nobody waits
- * for the lock, or if the releasing process will probably ask for a lock again at once. */
+ * for the lock. A close may also wait if its process will probably ask for a lock again at once. */
 static bool is_lazy(const struct cluster *cluster, const struct event *event)
 {
 	const struct engine *engine = cluster->machine->engine;

@@ -60,7 +60,7 @@ static void interrupt_note(struct cluster *cluster, const struct event *event)
 	timer_set(&cluster->requests->timers, &ticket->timer, due_ns);
 }
 
-/* Returns true if a proposal makes the files larger. */
+/* Returns true if a proposal may make a file larger. */
 static bool takes_room(const struct proposal *proposal)
 {
 	return proposal->data.len > 0 || (proposal->edit == EDIT_TRUNCATE && proposal->offset > 0);

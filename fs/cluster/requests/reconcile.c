@@ -106,8 +106,8 @@ static void leases_reconcile(struct cluster *cluster, uint64_t inherited)
 	}
 }
 
-/* Sets the timer of a hold from the previous server to the rest of its TTL, or marks the hold as lost if the engine
- * lacks it. If any hold was renewed during the load, the hold gets its whole TTL, and a renewal is queued
+/* Restarts the timer of a hold that the previous server granted, with the rest of its TTL. Marks the hold as lost if
+ * the engine lacks it. If any hold was renewed during the load, this hold gets its whole TTL, and a renewal is queued
  * (rule "load-renewal" in ../README.md). */
 static void hold_reconcile(struct cluster *cluster, struct ticket *ticket)
 {
@@ -176,8 +176,8 @@ static void ticket_outlive(struct cluster *cluster, struct ticket *ticket)
 		ticket_abort(cluster, ticket, ticket->late);
 }
 
-/* Also drops the queued unlocks and proposals about claims that need no answer. A claim's id contains the session's
- * number, and after a restore of etcd another session may get the same number. */
+/* Also drops each queued proposal that needs no answer, if it is an unlock or names a claim. A claim's id contains the
+ * session's number, and after a restore of etcd another session may get the same number. */
 void tickets_lose(struct cluster *cluster)
 {
 	struct ticket *ticket;

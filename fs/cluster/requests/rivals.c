@@ -55,8 +55,8 @@ static void rival_add(struct cluster *cluster, uint64_t key, uint64_t seen_ns)
 	rivals->due = true;
 }
 
-/* Returns true if the ticket's request has the option `latest` and is not in the log yet, while a newer rival may
- * be. */
+/* Returns true if the ticket's request has the option `latest` and is not in the log yet, and the log may already have
+ * a newer rival. */
 static bool is_overtaken(struct cluster *cluster, const struct ticket *ticket)
 {
 	struct rivals *rivals = &cluster->requests->rivals;

@@ -1,10 +1,10 @@
 /* Reads the other hosts' beats (keep-alives outside the log), to see which hosts are alive. Only the three oldest hosts
  * do that, or a host that stands in for them. See state.h.
  *
- * The oldest of these hosts reports the result in batch::beat_scan, as a list of numbers:
+ * Normally the oldest of these hosts reports the result in batch::beat_scan, as a list of numbers:
  *
  *	SETTLED                      the batch up to which all other hosts have answered their requests (report::settled),
- *	                             or 0 unless that lets a removed file be deleted
+ *	                             or 0 if no removed file is waiting for this number
  *	NUMBER SILENT_MS APPLIED     for each overdue session: its host number, the time since its last keep-alive, and the
  *	                             number of batches that it had applied by then */
 #include <inttypes.h>
@@ -15,8 +15,9 @@
 #include "core/state/node.h"
 #include "fs/cluster/session/state.h"
 
-#define FIRST_READS 10 /* scans per TTL by the oldest host that is not silent */
-#define ID_LEN 27      /* length of the session id, MOUNT.N, at the end of a beat's key */
+/* Scans per TTL by the oldest host that is not silent, and by the other scanning hosts while an elder is late. */
+#define FIRST_READS 10
+#define ID_LEN 27 /* length of the session id, MOUNT.N, at the end of a beat's key */
 
 struct beat session_beat(const struct session *session)
 {
@@ -169,9 +170,9 @@ static void page_take(struct cluster *cluster, const struct etcd_reply *reply)
 		call_unretried(cluster, &call);
 }
 
-/* Completes a scan, and decides whether to report its result in a batch. Normally only the oldest host that is not
- * silent reports. The others scan so that they can take over without delay, and report only if a late elder is sending
- * beats. */
+/* Completes a scan, and decides whether to report its result in a batch. No host reports if all hosts are elders.
+ * Otherwise the oldest host that is not silent reports. The others scan so that they can take over without delay, and
+ * report only if a late elder is sending beats. */
 static void read_finish(struct cluster *cluster, const struct session *own)
 {
 	struct beat_scan *beat_scan = &cluster->committer->beat_scan;

@@ -1,12 +1,13 @@
 /* Notices that another copy of this machine commits batches in this host's name. See session.h.
  *
- * A machine that starts from a memory snapshot has the original's mount id, session and counters. So does a machine that
- * was set back to a snapshot, whose "other copy" is its own future. Such a host would take the other's grants for its own.
+ * A machine that starts from a memory snapshot has the original's mount id, session and counters, and would take the
+ * original's grants for its own. If a machine is set back to a snapshot, the batches that it committed after the
+ * snapshot count as another copy's.
  *
- * A mount builds its batches in order: by the session's ordinal, and within a session by serial number. So the host only
- * has to remember the place of the last batch that it has built. It cannot have built a batch with a later place. A batch
- * with an earlier place is trusted, because the host has either checked it already or has given up that session. That also
- * covers delayed copies of batches, and a restore of etcd. Only at the same place must it compare the batch itself. */
+ * A mount builds its batches in order: by the session's ordinal, and then by serial number. The host remembers both
+ * numbers of the last batch that it has built. A later batch is another copy's. An earlier batch is trusted, even if it
+ * was delayed or etcd was restored, because the host has checked it already or has given up that session. For a batch
+ * with the same numbers, the host compares the reported times with those of its own batch. */
 #include <syslog.h>
 
 #include "fs/cluster/session/state.h"

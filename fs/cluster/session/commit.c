@@ -3,7 +3,7 @@
 #include "core/state/node.h"
 #include "fs/cluster/session/state.h"
 
-/* Least time after this host's last batch before it sends one only to report on files that await deletion. */
+/* A batch that only reports on files that await deletion is sent at least this long after this host's last batch. */
 #define REPORT_NS (20 * MS)
 
 struct commit_progress commit_progress(const struct cluster *cluster)

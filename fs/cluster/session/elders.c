@@ -21,8 +21,8 @@ uint64_t elders_silent_ns(const struct cluster *cluster, const struct session *o
 	return silent_ns;
 }
 
-/* Goes by the time of this host's last committed batch or beat, and not by the clock. Only such a commit shows that the
- * older hosts are silent, rather than etcd or this host's watch on the log. */
+/* Judges the older hosts' silence as of this host's last committed batch or beat, and not as of now. Without that
+ * commit, the silence could also mean that etcd or this host's watch on the log has stalled. */
 bool own_presides(const struct cluster *cluster, const struct session *own)
 {
 	return session_is_elder(cluster->machine, own) ||

@@ -2,7 +2,8 @@
  * See session.h, and the rule "load-beat" in ../README.md.
  *
  * The server cannot read new batches yet, so it would miss a batch that ends its session. Each beat's transaction
- * therefore checks that the session has not ended in any way. The beat's value is empty, and reports no progress. */
+ * therefore checks that the session's key still exists, and that etcd shows no sign of a restore. The beat's value is
+ * empty, and reports no progress. */
 #include "fs/cluster/session/state.h"
 
 /* Number of beats per TTL. */

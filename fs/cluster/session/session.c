@@ -106,8 +106,9 @@ void own_update(struct cluster *cluster)
 	own_confirm(cluster, session);
 }
 
-/* Makes this host serve. First proposes its settings if the cluster has none yet, or if this mount imposes its own and
- * has not served before. They take effect through the log, on all hosts alike (rule "settings" in ../README.md). */
+/* Enters PHASE_SERVING, in which this host grants locks. First proposes this mount's settings if the cluster has none
+ * yet, or if the mount imposes its own and has not served before. The settings take effect through the log, on all
+ * hosts alike (rule "settings" in ../README.md). */
 static void serving_begin(struct cluster *cluster)
 {
 	const struct event settings = {

@@ -2,8 +2,8 @@
  *
  * A compaction applies to all of etcd. A cluster that has not migrated from version 1 of the protocol keeps its log in
  * etcd's history. So the compaction stops at the oldest revision that any such cluster needs. Other programs read a key
- * and then watch it from that revision. To spare them, a host notes etcd's current revision, and compacts up to it only a
- * few seconds later. If space is short, the host compacts at once. */
+ * and then watch it from that revision. To keep those watches from failing, a host notes etcd's current revision, and
+ * compacts up to it only a few seconds later. If space is short, the host compacts at once. */
 #include <stdio.h>
 #include <sys/param.h>
 

@@ -10,7 +10,8 @@
 
 /* The first value of log_trim::margin, in revisions. */
 #define FIRST_MARGIN 8
-/* Each small deletion covers this many revisions, since etcd does nothing else while it deletes. */
+/* Each small deletion ends this many revisions after the previous one, since etcd does nothing else while it
+ * deletes. */
 #define SLICE 64
 #define SLICES_MAX 32
 /* A deletion gets the same timeout as a call that transfers this many bytes. */

@@ -33,9 +33,9 @@ void migration_end(struct cluster *cluster)
 	cluster->upkeep->migration.history_needed = 0;
 }
 
-/* This host may take the migration for finished while the pointer does not, if the writer of the final checkpoint has
- * failed. Setting `history_needed` to 1 then asks for another checkpoint without waiting for new reports, which idle
- * hosts would not send. */
+/* If the writer of the final checkpoint has failed, this host may have ended the migration although the pointer is not
+ * marked complete. Setting `history_needed` to 1 then asks for another checkpoint without waiting for new reports,
+ * which idle hosts would not send. */
 bool migration_compare(struct cluster *cluster, const struct checkpoint_pointer *pointer)
 {
 	struct migration *migration = &cluster->upkeep->migration;
