@@ -35,8 +35,8 @@ static struct cluster *cluster_allocate(void)
 	return &parts->cluster;
 }
 
-/* A restarted server inherits the session's deadline through `membership`. If there is one, the host resumes that
- * session instead of joining anew (rule "restart" in README.md). */
+/* A restarted server inherits the session's deadline through `membership`. If `membership` has a deadline, the host
+ * resumes that session instead of joining anew (rule "restart" in README.md). */
 struct cluster *cluster_create(const struct cluster_config *config, const struct cluster_ops *ops,
 	struct membership *membership)
 {

@@ -1,9 +1,9 @@
 /* Decides by a vote which hosts are right if their audit logs differ after the same batches. See checks.h.
  *
- * A host votes with a batch, which carries the hash of its audit log. The minority leaves the cluster. Without a
- * majority, no host grants locks. The elders vote at once, and two hosts outvote a single one, so one faulty host costs
- * only a few commits. While the vote is undecided, the other hosts vote in turn, so faulty elders cannot outvote them
- * all. */
+ * A host votes with a batch, which carries the hash of its audit log. The hosts that lose leave the cluster, and a host
+ * grants no locks while it sees the vote as undecided. The elders (the three hosts with the oldest sessions) vote at
+ * once. Two hosts are enough to outvote a single one, so one faulty host costs only a few commits. If that does not
+ * decide the vote, the other hosts vote in turn. */
 #include <syslog.h>
 
 #include "fs/cluster/checks/state.h"
@@ -11,8 +11,8 @@
 #define FIRST_TURN_NS (200 * MS) /* time for the elders to decide, before other hosts vote */
 #define TURN_NS (10 * MS)        /* time between the turns of two hosts that are no elders */
 #define LATE_NS (1000 * MS)      /* time allowed for the last vote to arrive */
-/* While the vote is undecided, a host votes this often per TTL. A host that loads the state meanwhile thus gets the
- * votes too. */
+/* While the vote is undecided, a host that is no elder votes this many times per TTL. The repeats are for the hosts
+ * that load the state meanwhile. */
 #define VOTES 3
 
 /* The tally of a vote. `hosts` counts this host and the live sessions of other mounts. `agree` and `differ` count only
@@ -91,9 +91,9 @@ static bool is_won(const struct cluster *cluster, struct votes votes)
 		(votes.differ == 1 && votes.agree > 0 && rules_of(cluster->machine)->elders);
 }
 
-/* Returns true if this host has lost the vote. It has if most hosts differ from it. It also has if at least two differ
- * and none agrees, although it sent its last batch after all turns were over. A host that agrees would have voted
- * before that batch (rule "quiet" in ../README.md). */
+/* Returns true if this host has lost the vote, normally because most hosts differ from it. This host also loses if at
+ * least two hosts differ, none agrees, and its own last batch was sent after every host's turn to vote. A host that
+ * agrees would have voted before that batch (rule "quiet" in ../README.md). */
 static bool is_lost(const struct cluster *cluster, struct votes votes)
 {
 	const struct session *own = own_session(cluster);

@@ -8,8 +8,8 @@
 #include "fs/cluster/checks/state.h"
 
 /* Returns true if `loaded` lacks batches of the session `before`, which this host saw live after `count` batches. If
- * `loaded` has no record of the session, that is a loss unless the cluster has forgotten a session that ended at that
- * point or later (rule "restored-sessions" in ../README.md). */
+ * `loaded` has no record of the session, the session is either lost or forgotten. It counts as lost unless the cluster
+ * has forgotten a session that ended at batch `count` or later (rule "restored-sessions" in ../README.md). */
 static bool session_went_back(
 	const struct session *before, uint64_t count, const struct machine *loaded)
 {
@@ -70,9 +70,9 @@ bool history_is_lost(
 		sessions_went_back(cluster->machine, loaded) || machine_next_token(loaded) <= token;
 }
 
-/* A changed id alone is not enough, because reporting a restore does not update the key "etcd-id", and release 0.5.0
- * never writes it. So the key also has the number of restores. If the log has another number, a host has already
- * reported this restore (rule "etcd-id" in ../README.md). */
+/* The key "etcd-id" can still have the old id after a restore was reported: the report does not update the key, and
+ * release 0.5.0 never writes the key. So the key also has the number of restores. If the log counts a different number,
+ * a host has already reported this restore (rule "etcd-id" in ../README.md). */
 bool move_is_unreported(
 	const struct cluster *cluster, const struct machine *loaded, struct evidence evidence)
 {

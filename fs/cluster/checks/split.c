@@ -51,8 +51,8 @@ static void split_stop(struct cluster *cluster)
 	own_lose(cluster, NULL);
 }
 
-/* The second batch of a session that does not fit this host's log proves a split. The host then also reloads the state,
- * since the next etcd member that it uses may have the other log (rule "split" in ../README.md). */
+/* A split is proven once two batches from the same session have not fitted this host's log. This host then also reloads
+ * the state, since the next etcd member that it uses may have the other log (rule "split" in ../README.md). */
 uint64_t split_check(struct cluster *cluster, struct bytes bytes)
 {
 	struct pack pack = pack_reader(bytes);

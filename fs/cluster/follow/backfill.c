@@ -1,9 +1,9 @@
 /* Fetches the batches that a watch cannot deliver because etcd has compacted their revisions. See state.h.
  *
- * Each batch is also stored under a key of its own, its entry, which survives a compaction. The backfill first reads
- * the key "log" at etcd's oldest revision, to learn how many batches are missing. It then reads their entries, a page
- * at a time. It applies them only once it has all, and only if they continue from this host's last batch. Entries never
- * change, so a compaction between two pages does no harm.
+ * From version 2 of the rules on, each batch is stored under a key of its own, its entry, which survives a compaction.
+ * The backfill first reads the key "log" at etcd's oldest revision, to learn how many batches are missing. It then
+ * reads their entries, a page at a time. It applies them only once it has all, and only if they continue from this
+ * host's last batch. Entries never change, so a compaction between two pages does no harm.
  *
  * During a load, the backfill starts at the etcd revision that the checkpoint names. A fault of etcd can shift the
  * revisions of a server or a backup. So if that attempt fails, a second one searches for the checkpoint's last batch by

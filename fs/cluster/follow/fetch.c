@@ -166,8 +166,9 @@ static enum fetch_state reads_end(struct cluster *cluster)
 	return state == FETCH_BUSY ? reads_begin(cluster) : state;
 }
 
-/* Adjusts the window after a read. A quick read adds its size, so the window doubles in each round trip. A slow read
- * halves it, down to one part at a time, so that beats still get through on a slow link. */
+/* Adjusts the window after a read. A quick read adds the size of its part, which doubles the window in each round trip,
+ * up to WINDOW. A slow read halves the window, down to one part at a time, so that beats still get through on a slow
+ * link. */
 static void window_adapt(struct cluster *cluster, const struct part_read *read)
 {
 	struct fetch *fetch = &cluster->follower->fetch;

@@ -1,8 +1,8 @@
 /* Watches etcd for new batches, and detects a watch that has stalled. See state.h.
  *
- * A new watch first delivers the last applied batch again. If it delivers a different batch, or etcd has compacted that
- * revision, backfill.c fetches the missing batches. If the watch is silent while a batch is expected or a process
- * waits, the host sends a probe to see whether the log has grown. */
+ * A new watch normally begins by delivering the last applied batch again. If it delivers a different batch, or etcd has
+ * compacted that revision, backfill.c fetches the missing batches. If the watch is silent while a batch is expected or
+ * a process waits, the host sends a probe to see whether the log has grown. */
 #include "fs/cluster/follow/state.h"
 
 #define BUSY_NS (1000 * MS) /* how long a large event may stall before the watch is replaced */
@@ -81,9 +81,9 @@ static void watch_spare(struct cluster *cluster)
 		commit_defer(cluster);
 }
 
-/* Handles an event of the key "log". A new watch first repeats the last applied batch, which is only compared. Each
- * later event must have the next batch number, or the watch is restarted (rule "serial" in ../README.md). If the event
- * has only a hash, the batch itself follows in another event. */
+/* Handles an event of the key "log". Unless watch::verified is set, the event should repeat the last applied batch, and
+ * is only compared with that batch. Each later event must have the next batch number, or the watch is restarted
+ * (rule "serial" in ../README.md). If the event has only a hash, the batch itself follows in another event. */
 static void log_receive(struct cluster *cluster, const struct etcd_reply *reply)
 {
 	struct watch *watch = &cluster->follower->watch;
@@ -219,7 +219,7 @@ static bool watch_is_silent(struct cluster *cluster)
 }
 
 /* Sends the probe, a read of the key "log". Under version 1 of the rules, the value is a batch of any size, so the
- * probe does not fetch it. In later versions the value is small: a hash, a join or a BATCH_ASK. */
+ * probe does not fetch it. In later versions the value is normally small: a hash, a join or a BATCH_ASK. */
 static void probe_send(struct cluster *cluster)
 {
 	struct watch *watch = &cluster->follower->watch;

@@ -6,9 +6,10 @@
 /* Two hosts' clocks drift apart by at most 1 / DRIFT of the time that passes. */
 #define DRIFT 10
 
-/* If CLOCK_BOOTTIME has advanced more than the wall clock, one of them has jumped. The difference then counts only
- * towards this host's own deadline. It is taken out of the estimate of the cluster's time and out of the other hosts'
- * silence, so that leases and those hosts' sessions do not end early (rule "cluster-time" in ../README.md). */
+/* If CLOCK_BOOTTIME has advanced more than the wall clock, one of them has jumped. The difference still brings this
+ * host's own deadline closer. It does not advance the estimate of the cluster's time, and does not count as time in
+ * which other hosts were silent. That keeps leases and other hosts' sessions from ending early (rule "cluster-time" in
+ * ../README.md). */
 void clocks_read(struct cluster *cluster)
 {
 	struct membership *membership = cluster->membership;
@@ -44,8 +45,8 @@ uint64_t own_time_ns(const struct cluster *cluster)
 	return cluster->now.boot_ns + (uint64_t)cluster->membership->lead_ns;
 }
 
-/* membership::lead_ns is the estimate minus CLOCK_BOOTTIME. The last condition is true if the batch was this host's
- * own, and the cluster has not advanced its time as far as the batch stated. */
+/* membership::lead_ns is this host's estimate of the cluster's time, minus CLOCK_BOOTTIME. The last condition is true
+ * if this host sent the last batch, and the cluster's time has not advanced as far as the estimate in that batch. */
 void lead_update(struct cluster *cluster, const struct session *own)
 {
 	const struct machine *machine = cluster->machine;
@@ -56,8 +57,8 @@ void lead_update(struct cluster *cluster, const struct session *own)
 		cluster->membership->lead_ns = lead_ns;
 }
 
-/* The host that sent the batch is normally exempt, see machine::anchor. An anchor with host 0 exempts nobody, so it
- * must not match a restarted server, whose own number is 0 until it has found its session. */
+/* The host that sent the batch normally keeps its estimate, see machine::anchor. If anchor.host is 0, no host is
+ * exempt. That includes a restarted server, whose own number is also 0 until it has found its session. */
 void lead_limit(struct cluster *cluster)
 {
 	struct membership *membership = cluster->membership;

@@ -31,8 +31,8 @@ uint64_t margin_ns(const struct session *session)
 	return session->card.ttl_ms * MS / MARGIN;
 }
 
-/* The other hosts count the TTL from when they saw the batch, which is never before it was sent. So this host gives up
- * its session before they can end it (rule "deadline" in ../README.md). */
+/* The other hosts count the TTL from when they saw this host's last batch, and this host counts from when it sent that
+ * batch. So this host gives up its session before the others can end the session (rule "deadline" in ../README.md). */
 uint64_t own_deadline(const struct session *session)
 {
 	return session->report.sent_ns + session->card.ttl_ms * MS - margin_ns(session);

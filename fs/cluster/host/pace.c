@@ -42,8 +42,8 @@ uint64_t pace_jitter(const struct cluster *cluster, uint64_t time_ns)
 }
 
 /* Returns the backoff for a call that has waited `waited_ns` so far. It is 0 for the first EAGER_NS, except on a host
- * that has measured no transaction yet and so does not know that etcd is quick. It is at most half the time left until
- * the session's deadline, so that the host gets a few more attempts. */
+ * that has measured no transaction yet and so does not know that etcd is quick. While the session's deadline lies
+ * ahead, the backoff is at most half the time left, so that the host gets a few more attempts. */
 static uint64_t backoff(const struct cluster *cluster, uint64_t waited_ns)
 {
 	const uint64_t eager_ns = cluster->pace.measured ? EAGER_NS : 0;

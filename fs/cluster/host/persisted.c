@@ -69,8 +69,9 @@ static void clone_become(struct cluster *cluster)
 		cluster->config.name);
 }
 
-/* Saving the mount before it joins ensures that the state directory knows its last mount that has joined. A later join
- * by another mount with the same host id then shows that the directory is a copy (rule "twins" in ../README.md). */
+/* The mount's id is saved before the join, so no mount can join from this state directory without being recorded there.
+ * If the log shows a later join by another mount with the same host id, this directory is a copy (rule "twins" in
+ * ../README.md). */
 void last_join_update(struct cluster *cluster)
 {
 	struct last_join *last_join = &cluster->config.last_join;

@@ -7,7 +7,7 @@
  *	BATCH_JOIN only     name, id, boot, ttl_ms, epoch
  *	BATCH_GONE only     the mount and the ordinal of the silent session
  *	BATCH_STORED only   revision, count, seq, size, hash, part_size
- *	pins                bytes: the numbers of the removed files that the sender has open
+ *	pins                bytes: the numbers of the files that await deletion and that the sender has open
  *	proposals           bytes: each proposal as bytes again, see proposal.c
  *	since version 2 of the rules, with zeros at the end left out: flags (1 asks, 2 ephemeral), waited_ms, beat_scan as bytes
  *

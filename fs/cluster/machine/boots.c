@@ -1,9 +1,9 @@
 /* Tells a rebooted host from a clone, which is another computer with a copy of the host's state directory. See
  * machine.h.
  *
- * Both join with a known host id and a new boot id. But two boots of one computer never run at the same time. So if
- * each of the two boots has applied a join of the other, one of them is a clone. One direction alone proves nothing,
- * since etcd may commit a join after its sender has rebooted. */
+ * Both join with a known host id and a new boot id. Two boots of one computer never run at the same time, so if each of
+ * two boots has applied a join of the other, one of them is a clone. It is not enough that one boot has applied the
+ * other's join, since etcd may commit a join after its sender has rebooted. */
 #include "machine.h"
 
 #define ID_FACTOR 0x9e3779b97f4a7c15 /* any large odd number */
@@ -99,8 +99,8 @@ static const struct session *twin_of(const struct machine *machine, const struct
 	return twin;
 }
 
-/* Repeats until no other boot with the sender's host id has run at the same time, or until the sender's boot has got a
- * new id (rule "twins" in ../README.md). */
+/* Each round of the loop gives one clone a new id. The loop ends when the sender's boot overlaps with no other boot of
+ * its host id, or has itself got a new id (rule "twins" in ../README.md). */
 void boots_compare(struct machine *machine, const struct session *sender)
 {
 	for (const struct session *twin; (twin = twin_of(machine, sender));) {

@@ -1,8 +1,8 @@
 /* Decides which removed files count towards the limits on files and space. See machine.h.
  *
  * A removed file stays until each host has reported whether it has the file open, and a paused host can delay that.
- * Meanwhile the file does not count (it is "excused"), unless a host has reported it as open. Checkpoints do not save
- * which files are excused, since that can be computed from the rest of the state. */
+ * Meanwhile the file normally does not count (it is "excused"), unless a host has reported it as open. Checkpoints do
+ * not save which files are excused, since that can be computed from the rest of the state. */
 #include "core/state/node.h"
 #include "machine.h"
 
@@ -39,8 +39,9 @@ static void pins_charge(struct machine *machine, const struct session *session)
 	}
 }
 
-/* Starts afresh: charges all files that await deletion, excuses the removed ones as far as they fit, and then charges
- * those that a host has open (rule "ephemeral" in ../README.md). */
+/* First makes all files that await deletion count towards the limits. Then excuses as many of the removed files as
+ * charge_lift() allows. Last, makes each file that a host reports as open count again (rule "ephemeral" in
+ * ../README.md). */
 void charges_update(struct machine *machine)
 {
 	const size_t count = machine->delete_pending.count;

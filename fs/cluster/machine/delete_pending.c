@@ -23,8 +23,9 @@ static bool has_other_boot(const struct machine *machine, const struct host_card
 	return false;
 }
 
-/* Skips the files of sessions whose join the joiner had not seen. etcd may commit the join of a dead boot late, and
- * that join must not delete the files of later boots (rule "twins" in ../README.md). */
+/* From version 2 of the rules on, skips the files of the sessions whose join `joiner` had not seen. etcd may commit a
+ * join after its sender has rebooted, and that join must not delete the files of later boots (rule "twins" in
+ * ../README.md). */
 void delete_pending_reboot(struct machine *machine, const struct session *joiner)
 {
 	const struct host_card *card = &joiner->card;
@@ -90,7 +91,8 @@ void delete_pending_spare(struct machine *machine, const struct host_card *card)
 }
 
 /* Returns true if the boot that created a file may still be running. After a restore of etcd, every boot counts as
- * running for one TTL, so that it has time to join again. */
+ * running for one TTL, so that it has time to join again. Returns false for a removed file, and under version 1 of the
+ * rules. */
 static bool may_be_live(const struct machine *machine, const struct node *node)
 {
 	const struct host_card *boot = rules_of(machine)->twins ? boot_of(machine, node) : NULL;
@@ -139,8 +141,8 @@ bool delete_pending_await(const struct machine *machine, uint64_t settled)
 	return false;
 }
 
-/* A beat can serve as a report because a host sends one only while it has the same removed files open as its last batch
- * listed (rule "delete-pending" in ../README.md). */
+/* A beat (a heartbeat outside the log) confirms the list of open files in its host's last batch. That is safe because a
+ * host sends a batch instead of a beat once that list has changed (rule "delete-pending" in ../README.md). */
 void delete_pending_beat_scan(struct machine *machine, const struct batch *batch)
 {
 	struct pack beat_scan = pack_reader(batch->beat_scan);

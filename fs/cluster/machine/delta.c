@@ -1,5 +1,5 @@
-/* Encodes and decodes the files in a delta, which is a checkpoint with only the files that changed since an earlier
- * checkpoint, its base. See series.h.
+/* Encodes and decodes the files in a delta, which is a checkpoint that leaves out most files that have not changed
+ * since an earlier checkpoint, its base. See series.h.
  *
  * The encoding is that of pack.h. The fields come in this order:
  *

@@ -1,4 +1,4 @@
-/* Applies requests that create, rename, change or write the files in run/ and files/. See machine.h.
+/* Applies requests that create, rename, remove, change or write the files in run/, files/ and declared/. See machine.h.
  *
  * In a cluster, file contents travel through the log, and every host keeps them in memory. */
 #include <stdlib.h>

@@ -3,8 +3,8 @@
  * An encoded proposal begins with its ticket and its kind, as an index into the table `forms`. That row of the table
  * lists the fields that follow, and parts_pack() gives their order.
  *
- * A close, a claim and a change of settings must work in all versions of the protocol. So later versions only append
- * fields to them, which older versions skip. tail_pack() handles those fields. */
+ * A later version of the protocol can add a form, which older versions refuse. It can also append fields to an existing
+ * form, and older versions skip those fields. tail_pack() handles the appended fields. */
 #include "proposal.h"
 
 #include "core/base/duration.h"
@@ -115,7 +115,8 @@ uint32_t event_rules(const struct event *event)
 	case EVENT_FREEZE: return is_new_freeze(event->name) ? 5 : 1;
 	case EVENT_REASON: return 5;
 	case EVENT_FORGET: return strstr(event->name, JOB_USER) ? 6 : 5;
-	/* Early outcomes and acknowledgements need version 6 (rule "trouble" in ../README.md). */
+	/* Version 6 is needed to report a job's outcome before its hold ends, and for an acknowledgement
+	 * (rule "trouble" in ../README.md). */
 	case EVENT_OUTCOME:
 	case EVENT_ACK: return 6;
 	case EVENT_CHANGE:

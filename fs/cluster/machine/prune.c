@@ -1,8 +1,8 @@
 /* Removes ended sessions from machine::sessions, so that this table does not grow as hosts come and go. See machine.h.
  *
- * A removed session leaves a short record, a tombstone, until a minute after its end. Once a session is forgotten
- * entirely, the cluster must reject all joins that were sent before it ended, see machine::forgotten. The delay keeps
- * that from hitting a host that is merely slow to join or load. */
+ * A removed session leaves a short record, a tombstone, until a minute after its end, or until there are more than
+ * TOMBSTONES records. Once a session is forgotten entirely, the cluster must reject a join whose sender had not yet
+ * seen that session end, see machine::forgotten. The minute gives a slow host time to load the state and join. */
 #include "core/rules/hosts.h"
 #include "core/state/denial.h"
 #include "core/state/node.h"
@@ -11,7 +11,8 @@
 #define KEEP_NS (60000 * MS) /* how long a session is remembered after its end */
 /* How long a host's last session may stay in the table after its end, for the status. */
 #define KEEP_LAST_NS (86400000 * MS)
-/* Pruning runs so rarely that it checks roughly this many ended sessions per join, see prune_is_due(). */
+/* A join prunes the table so rarely that it checks, on average, fewer than twice this many ended sessions, see
+ * prune_is_due(). */
 #define PRUNE_SHARE 32
 
 uint64_t gone_horizon(const struct machine *machine, bool superseded)

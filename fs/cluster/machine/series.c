@@ -107,9 +107,9 @@ static uint64_t jobs_work(const struct machine *machine)
 	return machine->checkpoint_work * count / JOBS_OF_ALL;
 }
 
-/* While the last delta is not stored yet, the distance grows with its size. Otherwise the next delta could always
- * become due before that one is stored. Growth of the files adds to the distance too, because a delta would only copy
- * data that the log already has, and much of that data is soon deleted again. */
+/* While the last delta is not stored yet, the distance grows with that delta's size. Without this, each delta could
+ * become due before the previous one is stored. Growth of the files adds to the distance too, because a delta would
+ * only copy data that the log already has, and much of that data is soon deleted again. */
 uint64_t series_distance(const struct machine *machine)
 {
 	const uint64_t pending = machine->series.pending;
@@ -284,9 +284,9 @@ const struct stored *series_behind(const struct machine *machine, enum reach rea
 	return NULL;
 }
 
-/* A compaction is due after COMPACT_NS, or after an amount of work that grows with the size of the files. That is
- * because a compaction reads all keys of etcd, and large files need many keys (rule "confirmed-checkpoint"
- * in ../README.md). */
+/* A compaction is due each time the cluster's time passes a multiple of COMPACT_NS, or series::work passes a multiple
+ * of `work`. `work` grows with the size of the files, because a compaction reads all keys of etcd, and large files need
+ * many keys (rule "confirmed-checkpoint" in ../README.md). */
 bool series_compacts(const struct machine *machine)
 {
 	const struct stored *base = series_base(&machine->series);
