@@ -109,9 +109,9 @@ static size_t lines_find(struct chain *chain, const char *data, size_t len, size
 	return 0;
 }
 
-/* Quarantines the newest file, which has an unreadable block, and writes its other lines to new files. Those after the block
- * matter most: the last line and the last token reveal a restore of etcd, and readers continue at their offsets. Returns
- * false, with errno set, if the file cannot even be opened. */
+/* Quarantines the newest file, which has an unreadable block, and writes its valid lines to new files, at their old log
+ * offsets. The lines after the block matter most, because the host needs the last line and the last token to notice
+ * that etcd was restored from a backup. Returns false, with errno set, if the file cannot even be opened. */
 static bool last_salvage(struct journal *journal)
 {
 	struct disk *disk = &journal->disk;
@@ -138,8 +138,8 @@ static bool last_salvage(struct journal *journal)
 	return true;
 }
 
-/* Sets the chain to the last valid line of the newest file, if it has one, and quarantines the rest of that file. Returns false
- * with errno set. */
+/* Sets the chain to the last valid line of the newest file, if it has one, and quarantines the rest of that file.
+ * Returns false, with errno set, if the file cannot be opened or there is no memory. */
 static bool last_check(struct journal *journal)
 {
 	struct disk *disk = &journal->disk;

@@ -75,10 +75,9 @@ void journal_close(struct journal *journal)
 	*journal = (struct journal){0};
 }
 
-/* Besides a missing log, there are two reasons to begin a new file. The last file may have an older format, and older
- * programs must be able to read all of it. Or readers may have read into an end that was since quarantined, and no
- * offset may be used twice. After a reboot the new file has to wait, since the state does not know the new boot's
- * clocks yet. */
+/* Begins a new file if there is no log, and in two more cases. If the last file has an older format, it must stay
+ * readable for older programs. If its end was quarantined, readers may have read that end, and no offset may be used
+ * twice. After a reboot both cases are put off, because the state does not know the new boot's clocks yet. */
 int journal_begin(struct journal *journal, bool again, bool same_boot)
 {
 	struct disk *disk = &journal->disk;

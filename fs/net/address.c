@@ -90,8 +90,8 @@ static void *lookup_run(void *argument)
 	return NULL;
 }
 
-/* Starts a DNS lookup in a new thread, or returns NULL. The thread blocks all signals, because the server reads them
- * from a descriptor. */
+/* Starts a DNS lookup in a new thread, or returns NULL. The thread blocks all signals, because loktfs reads them from a
+ * descriptor. */
 static struct lookup *lookup_begin(const struct address *address)
 {
 	struct lookup *lookup = malloc(sizeof(*lookup));

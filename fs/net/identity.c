@@ -88,7 +88,7 @@ static bool all_are_tried(const struct client *client)
  * that have answered count, since nothing may ever listen at the others.
  *
  * A host that has never seen a majority also accepts an etcd cluster if no other has a vote. A new host needs half of
- * the votes for that, since a wrong etcd may have a copy of the cluster's data. */
+ * the votes for that, since a wrong etcd may have a copy of Lokt's keys. */
 static void identity_decide(struct client *client)
 {
 	struct identity *identity = &client->identity;

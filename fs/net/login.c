@@ -20,7 +20,8 @@
 /* How often an idle token is used. By default etcd drops a token that is unused for 5 minutes. */
 #define USE_NS (60000 * MS)
 #define FRESH_NS (1000 * MS) /* a token younger than this cannot have expired */
-/* The timeout of a first login. It is short because etcd may lose the request, and all calls wait for it. */
+/* The timeout of a login, unless it retries a slow or refused one. It is short because etcd may lose the request, and
+ * other calls wait for the login. */
 #define LOGIN_NS (3000 * MS)
 
 struct account {

@@ -15,10 +15,10 @@
 #define BACKOFF_STEPS 10
 /* A server that keeps timing out gets up to this many times SILENT_NS of extra time. */
 #define PATIENCE_STEPS 2
-#define REFUSED_NS (1000 * MS) /* the backoff after a wrong certificate */
+#define REFUSED_NS (1000 * MS) /* the backoff after ETCD_REFUSED, as for a bad certificate */
 #define LOOKUP_NS (10 * MS)    /* between two checks for the first lookup's result */
-/* How long the client stays at each IP address once all have been useless. That time grows by MOVE_NS at most
- * MOVE_STEPS times. */
+/* How long the client stays at each IP address after it has tried them all twice, and no server there could serve
+ * calls. That time grows by MOVE_NS at most MOVE_STEPS times. */
 #define MOVE_NS (500 * MS)
 #define MOVE_STEPS 3
 /* The client reconnects if no call is answered for this long. Each such stall adds STALL_NS, at most STALL_STEPS

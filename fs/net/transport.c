@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #define READ_BYTES (1 << 16)
-#define READS 8 /* most reads per epoll event, so that a long reply does not stall the server */
+#define READS 8 /* most reads per epoll event, so that a long reply does not stall loktfs */
 
 static bool socket_fail(struct transport *transport, int error)
 {

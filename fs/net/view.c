@@ -29,9 +29,9 @@ void view_run(struct etcd_member *member)
 		view_ask(member, ETCD_STATUS);
 }
 
-/* No transaction is sent to a full etcd, because etcd 3.4 logs even one that it rejects under its NOSPACE alarm. A
- * member that restarts just after the alarm is disarmed would apply that transaction, and differ from the others from
- * then on. */
+/* Holds back a transaction while etcd is known to be full, because etcd 3.4 logs even one that it rejects under its
+ * NOSPACE alarm. A member that restarts just after the alarm is disarmed would apply that transaction, and differ from
+ * the others from then on. */
 bool view_delays(struct etcd_member *member, const struct pending_call *call)
 {
 	if (call->kind != ETCD_TXN || !member->view.full)
@@ -79,7 +79,7 @@ void view_receive(struct etcd_member *member, const struct pending_call *call, s
 }
 
 /* If a call finds one member unavailable, all members are asked for their status soon, because the leader may have
- * changed. */
+ * changed. If the call came from view_ask(), only that member is asked again. */
 void view_fail(
 	struct etcd_member *member, const struct pending_call *call, const struct failure *failure)
 {
@@ -140,7 +140,8 @@ static bool alarms_are_current(const struct etcd_member *member)
 }
 
 /* Returns true if the expiry dates of the certificates can be reported. They may be out of date if the member is
- * unavailable. If the connection is refused instead, each new attempt shows the certificates again. */
+ * unavailable. If a certificate is rejected (ETCD_REFUSED), they stay current, because each new handshake updates
+ * them. */
 static bool dates_are_current(const struct etcd_member *member)
 {
 	return member->down.result != ETCD_UNAVAILABLE;

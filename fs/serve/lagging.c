@@ -31,8 +31,8 @@ static bool begins_listing(const void *data)
 		((const struct fuse_read_in *)(header + 1))->offset == 0;
 }
 
-/* Returns true if the reply depends on holds, leases, freezes or jobs. Such a request proposes no change itself, so the
- * event that lagging_keep() proposes for it can use its ticket. */
+/* Returns true if the reply depends on holds, leases, freezes or jobs. The request then proposes no change to the
+ * cluster itself, so lagging_keep() can propose an event under the request's id. */
 static bool shows_state(const struct daemon *daemon, const struct wire *wire, const void *data)
 {
 	const bool listed = inode_lists_state(wire->inode);

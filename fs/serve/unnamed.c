@@ -30,8 +30,8 @@ static bool unnamed_interrupt(struct daemon *daemon, uint64_t unique)
 	return true;
 }
 
-/* Returns true if a request has to wait for the user's name. Writes in run/ and files/ do not: the log has only the
- * user's number for them, unless each write is an event. */
+/* Returns true if a request has to wait for the user's name. On a single host, a write in run/ or files/ does not,
+ * because only the uid is logged for it. */
 static bool is_waiting(const struct daemon *daemon, const struct wire *wire)
 {
 	return wire->named &&

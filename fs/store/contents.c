@@ -142,7 +142,7 @@ int contents_link(struct contents *contents, int state, uint64_t node, const cha
 	return link_create(contents->dir, node_name(node, name), target);
 }
 
-/* Reads the target of a symbolic link. Returns false with errno set. */
+/* Reads the target of a symbolic link. Returns false, with errno set, on failure. */
 static bool link_read(int dir, const char *name, char target[PATH_MAX])
 {
 	const ssize_t len = readlinkat(dir, name, target, PATH_MAX - 1);

@@ -128,7 +128,8 @@ bool occupant_is_here(int dir)
 	return occupant_read(dir).pid > 0;
 }
 
-/* Finds the device of the mount that the daemon serves by the name of its socket. Returns false if there is none. */
+/* Reads the device of the daemon's mount from the name of the daemon's socket in `dir`. Returns false if there is no
+ * socket. */
 static bool socket_device(int dir, char device[DEVICE])
 {
 	DIR *entries = folder_list(dir);

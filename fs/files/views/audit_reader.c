@@ -10,8 +10,8 @@
 #include "fs/files/common/daemon.h"
 
 #define READ_MOST (1 << 20) /* the most bytes of one read: 256 pages of 4 KiB */
-/* The number of empty replies that end a pass (see audit_reader.h). A buffered reader takes the first one only for the
- * end of its last block, and reads again. */
+/* The number of empty replies that end a pass (see audit_reader.h). One is not enough: after the first, a buffered
+ * reader returns its partly filled block, and then reads again. */
 #define ENDS 3
 /* A pass includes up to this many bytes of lines that were added after it began, so that a quiet log behaves like an
  * ordinary file. */
@@ -232,9 +232,9 @@ static uint64_t place_find(struct daemon *daemon, struct audit *audit, uint64_t 
 	struct journal *journal = &daemon->host.journal;
 	struct carry_file *file = audit->handle.file;
 
-	/* Begin a new pass after a seek. Unless the reader has skipped bytes, also do so for a read into the page
-	 * cache, where the kernel would pad a short reply with zeros. The kernel ends such a copy at the file size that
-	 * it knows. */
+	/* Begin a new pass after a seek. Also do so for a read into the page cache, unless the reader has skipped
+	 * bytes, because the kernel would pad a short reply with zeros. A program that reads through the page cache
+	 * still finds an end, at the file size that the kernel knows. */
 	if (!is_near(file, offset) || (cached && file->skipped == 0))
 		audit->goal = 0;
 	if (file->follow && file->next_seq && is_inside(file, offset) &&

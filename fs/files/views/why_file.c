@@ -1,4 +1,4 @@
-/* See why_file.h. Each errno has a function that writes the reason and, after a semicolon, what to do. */
+/* See why_file.h. Most explanations give the reason and, after a semicolon, what to do. */
 #include "why_file.h"
 
 #include <errno.h>

@@ -249,8 +249,8 @@ static int candidate_open(int dir, const char *name, int flags, uint64_t need, u
 	return fd;
 }
 
-/* Turns the log's oldest file into a reserve file of `need` bytes, or deletes it if it cannot be used. The file before
- * the last is never deleted, since it may be long enough once the state has shrunk. Returns 0 or an errno. */
+/* Turns the log's oldest file into a reserve file of `need` bytes. If that file is of no use, deletes it, unless the
+ * log has only two files: the older one may be long enough once the state has shrunk. Returns 0 or an errno. */
 static int history_take(struct disk *disk, uint64_t need)
 {
 	char name[SEGMENT_NAME];

@@ -89,7 +89,7 @@ static const struct progress *newest_but_homed(const struct progress_copies *cop
 	return newer_of(attribute, &copies->filed);
 }
 
-/* The newest copy counts, because an attribute that can no longer be written is out of date. */
+/* Picks the newest copy, because a copy that could not be overwritten may still be there, and is out of date. */
 const struct progress *choice_progress(const struct progress_copies *copies)
 {
 	return newer_of(newest_but_homed(copies), &copies->homed);

@@ -121,8 +121,8 @@ int comeback_options_print(const struct options *options)
 	return recalled ? EXIT_SUCCESS : COMEBACK_NO_OPTIONS;
 }
 
-/* Warns if a mount with state= leaves its earlier service, but never refuses it. Searches for other directories only
- * under the systemd unit, because the unit's state= may have changed unnoticed. */
+/* Warns if a mount with state= leaves its earlier service, but never refuses the mount. Searches for other directories
+ * only if the systemd unit has started loktfs, because the unit's state= may have changed unnoticed. */
 static void given_check(const struct options *options)
 {
 	const enum state_choice choice =

@@ -117,7 +117,8 @@ void notes_read(const char *mountpoint, const char *likely, struct point_notes *
 		notes->attribute_is_likely ? notes_read_since(likely, mountpoint) : 0;
 	notes->covered = getxattr(mountpoint, PROGRESS_ATTRIBUTE, below, sizeof(below) - 1) < 0 &&
 		(errno == ENOTCONN || errno == ECONNABORTED);
-	/* Ignore the parent's note if the mount point was recreated. It then has no attribute, and is not immutable. */
+	/* Ignore the parent's note if the mount point has no attribute and is not immutable, since it was then
+	 * recreated. */
 	copies_read(mountpoint, likely, below,
 		*below || (access(mountpoint, W_OK) != 0 && errno == EPERM), &notes->progress);
 	notes->progress.remote = directory_is_remote(mountpoint);

@@ -140,8 +140,8 @@ static void parent_put(const char *mountpoint, const char *text)
 		removexattr(parent, name);
 }
 
-/* Returns a number above every token granted so far. That is the number in the state directory's file "tokens", or
- * `noted` from the last note if that is higher, as when the file is gone. */
+/* Returns the highest known bound on the granted tokens, or 0 if none is known. That is the number in the state
+ * directory's file "tokens", or `noted` from the last note if that is higher, as when the file is gone. */
 static uint64_t tokens_read(const struct options *options, uint64_t noted)
 {
 	int dir = open(options->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);

@@ -83,7 +83,7 @@ static bool descriptor_fill(
 	return true;
 }
 
-/* Examines one entry of a thread's fd directory. Returns false if it cannot be seen. */
+/* Examines one entry of a thread's fd directory. Returns false if it cannot be seen, or if walk::room is used up. */
 static bool entry_walk(
 	struct walk *walk, struct text *found, int32_t tid, int dir, const char *name)
 {
