@@ -8,7 +8,8 @@
 #include "base/output.h"
 #include "client/mount/name.h"
 
-/* A single argument is the text even if it begins with a dash, so that "$BRANCH" needs no `--`. */
+/* A single argument other than --help or -h is the text even if it begins with a dash, so that "$BRANCH" needs no
+ * `--`. */
 int name_main(int argc, char **argv)
 {
 	struct args args = {.command = "name",

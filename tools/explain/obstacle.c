@@ -141,9 +141,10 @@ static const char *shortage_text(const struct lock_view *lock, uint64_t take)
 		"%" PRId64 " free is too few for --take %" PRIu64, left, take);
 }
 
-/* Returns the freeze that blocks a request, or NULL. Of several, it returns the one that ends last. It returns a freeze
- * that the request asks to ignore only if the request was refused as frozen (EBUSY) or has nothing else to wait for.
- * The user then lacks the right to ignore that freeze. */
+/* Returns the freeze to name as the obstacle to a request, or NULL. Of several, it returns the one that ends last. A
+ * holder is named instead, unless the request was refused as frozen (EBUSY). If the request was refused as frozen or
+ * has nothing else to wait for, the result may be a freeze that it asked to ignore: the user lacks the right to ignore
+ * that freeze. */
 static const cJSON *freeze_blame(
 	const struct lock_view *lock, const struct request *request, int err)
 {

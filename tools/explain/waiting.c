@@ -169,8 +169,7 @@ static int64_t ancestor_find(const cJSON *status, pid_t waiter)
 }
 
 /* Prints a warning and returns true if an ancestor of the waiter holds the lock `name`, which may be a deadlock. The
- * mount refuses a request only if the deadlock is certain, that is, if the waiter has inherited the ancestor's
- * descriptor. */
+ * mount detects this deadlock only if the waiter has inherited the ancestor's descriptor. */
 static bool ancestor_say(const struct waiting *waiting, const char *name)
 {
 	cJSON *status = mount_status(waiting->mount, name);

@@ -61,8 +61,8 @@ static void host_forget(const struct mosaic *mosaic, const struct host *host, co
 	cJSON_Delete(records);
 }
 
-/* In a cluster this goes through every connected host, because only a worker's own host is sure to show already that
- * the worker's hold has ended. */
+/* In a cluster this forgets the records through every connected host. Only a worker's own host is sure to know by now
+ * that the worker's hold has ended. */
 void mosaic_records_forget(const struct mosaic *mosaic, const cJSON *before)
 {
 	const struct hosts *hosts = &mosaic->hosts;

@@ -60,7 +60,7 @@ static int width_find(void)
 	return wanted > 0 && wanted <= UINT16_MAX ? (int)wanted : WIDTH_DEFAULT;
 }
 
-/* Prints the period for which the log is complete, and so the figures too. */
+/* Prints since when the log is complete. Figures for earlier times may lack some runs. */
 static void coverage_print(const struct coverage *coverage, int64_t since_ms)
 {
 	const bool covered = since_ms > coverage->complete_ms;

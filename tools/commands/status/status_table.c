@@ -69,7 +69,7 @@ static bool is_shown(const struct table *table)
 	return table->columns == shown_columns;
 }
 
-/* Puts a number of milliseconds into a cell; a dash where there is none. */
+/* Puts the duration `ms` into a cell, or a dash if `ms` is negative. */
 static void cell_time(struct table *table, size_t column, int64_t ms)
 {
 	char text[DURATION_TEXT];

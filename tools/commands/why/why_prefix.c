@@ -20,8 +20,8 @@
 
 #define SHOWN 5 /* how many locks are listed before "and N more" */
 
-/* Builds a status object for all locks that match `pattern`, with the members "name", "state", "declared",
- * "all_freezes" and "locks". The caller deletes it. */
+/* Builds a status object for `pattern`, with the members "name", "state", "declared", "all_freezes" and "locks".
+ * "locks" lists the matching locks that have a holder or a waiter. The caller deletes the object. */
 static cJSON *status_make(const struct policy *policy, const char *pattern)
 {
 	const cJSON *declared = freeze_is_prefix(pattern) ? policy_declared(policy, pattern) : NULL;

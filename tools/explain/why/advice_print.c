@@ -8,7 +8,7 @@
 #include "base/output.h"
 #include "base/prose.h"
 
-#define ALIGNED_MAX 100 /* a longer command does not widen the other lines */
+#define ALIGNED_MAX 100 /* outside a terminal, a longer command widens no other line */
 
 /* Returns the width of the column of commands. Returns 0 if the terminal is too narrow to print each command's
  * description beside it. */

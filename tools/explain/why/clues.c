@@ -60,10 +60,9 @@ static int64_t writer_find(const cJSON *file)
 											    : 0;
 }
 
-/* Returns true if the running process `pid` may have the number in the file only by coincidence. The file's writer is
- * gone, so its pid namespace is unknown, and a container's low pids belong on the host to processes that began at boot.
- * So pid 1, and any process that began long before the file's creator, is doubted, unless the file was made by it or
- * for it. */
+/* Returns true if the running process `pid` may match the number in the file only by coincidence: it is pid 1 or began
+ * long before the file's creator, and the file was made neither by it nor for it. The file's writer is gone, and may
+ * have run in a container. On the host, a container's low pids belong to processes that began at boot. */
 static bool may_be_namesake(int64_t pid, const cJSON *file)
 {
 	const int64_t start_ns = process_start_ns(pid);
@@ -100,8 +99,9 @@ static enum life life_find(struct clues *clues, const cJSON *status, time_t chan
 }
 
 /* Sets clues::pid from a lock file's contents. If the first line is only a number, that is the pid. In other forms,
- * such as host:123 or {"pid":123}, it guesses the first number that is the pid of some other running process. Failing
- * that, it takes a number that is the pid of the file's creator, or of the process for which the file was made. */
+ * such as host:1234 or {"pid":1234}, it guesses the first number from PID_RESERVED up that is the pid of some other
+ * running process. Failing that, it takes a number that is the pid of the file's creator, or of the process for which
+ * the file was made. */
 static void pid_find(struct clues *clues, const char *text, const cJSON *file)
 {
 	char *end;

@@ -28,9 +28,9 @@ static bool is_guarded(const cJSON *keepers, int64_t pid)
 	return false;
 }
 
-/* Returns a process in `keepers` whose child would survive the kill command, or 0. Such a child has not inherited the
- * lock's descriptor, and has no guard above it that would end it. Python and Node start children without their
- * descriptors. */
+/* Returns a process in `keepers` whose child would survive the kill command, or 0. A child survives if it has not
+ * inherited the lock's descriptor, and has no guard above it that would end it. For example, Python and Node do not
+ * pass the descriptor on to their children. */
 static int64_t parent_find(const cJSON *keepers)
 {
 	processes_each(process) {

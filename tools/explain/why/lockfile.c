@@ -66,8 +66,9 @@ static bool is_lock_file(const struct clues *clues, const struct target *target,
 	return strncmp(target->name, "run", 3) == 0 && (clues->empty || clues->pid);
 }
 
-/* If a running process has the file open, is named in it, or is the one that it was made by or for, sets the verdict
- * and returns true. The verdict is USE_LIVE, or USE_UNKNOWN if nobody has the file open and the pid in it has ended. */
+/* Sets the verdict and returns true if a process that is connected with the file still runs: one that has it open, the
+ * one whose pid it contains, its creator, or the one for which it was made. The verdict is USE_LIVE, or USE_UNKNOWN if
+ * nobody has the file open and the pid in it has ended. */
 static bool live_judge(struct lockfile *lockfile, const cJSON *file)
 {
 	const struct clues *clues = &lockfile->clues;

@@ -125,8 +125,8 @@ static bool is_within(int64_t pid, const struct family *family)
 }
 
 /* Adds the processes that guard --under-lease runs under `lease` to `victims`. With --on-lost warn they go to `warned`
- * instead, unless that is NULL. Returns true if a victim has inherited the lease's descriptor. Such a guard renews the
- * lease first, so a lease without renewals needs no search. */
+ * instead, or are left out if `warned` is NULL. Returns true if a victim has inherited the lease's descriptor. guard
+ * --under-lease begins by renewing the lease, so a lease without renewals needs no search. */
 static bool lease_jobs_add(
 	struct family *victims, struct family *warned, const cJSON *lease, const char *name)
 {

@@ -6,7 +6,7 @@
 #include "base/statusline.h"
 #include "base/str.h"
 
-#define ENTRY 38 /* the minimum width of an entry, in screen columns */
+#define ENTRY 38 /* the screen columns that each column of entries needs */
 
 int flow_columns(const struct flow *flow)
 {

@@ -12,7 +12,7 @@
 
 #define EVENTS_LEAST 5 /* events to show before the queue gets any space */
 #define QUEUE_LEAST 3  /* lines for the heading, the next waiter and the number of the others */
-#define TALL 22        /* a box with at least this many lines shows all events */
+#define TALL 22        /* a box of this many lines or more shows up to WATCH_EVENTS events */
 
 static enum tint happening_tint(const struct happening *event)
 {

@@ -95,7 +95,7 @@ int logfile_open(struct logfile *log, const char *name)
 		return 0;
 	if (errno != ENOENT)
 		return errno;
-	/* A bare mount point must not look like an empty mount. */
+	/* If files/ is missing too, nothing is mounted. Do not mistake that for an empty database. */
 	snprintf(path, sizeof(path), "%s/files", log->mount);
 	return access(path, F_OK) == 0 ? ENOENT : ENOTCONN;
 }

@@ -24,7 +24,7 @@
 #define OWN_COMMIT_LINES 80
 #define OWN_COMMIT_BYTES (32 * 1024) /* the most that such a batch may have */
 #define LOOK_US 100
-#define TAG_AT 24 /* the last group of a UUID is random enough */
+#define TAG_AT 24 /* a batch's tag is the end of a random UUID, from this offset on */
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static struct logfile items;
@@ -126,9 +126,9 @@ static bool result_await(void)
 
 /* Appends a batch to the log, through the scribe or directly, and reads the results back. Returns 0 or an errno.
  *
- * If it is unclear whether the scribe has appended the batch, this seals the file: the lines then either come before
- * the seal or are ignored. For the same reason an error does not matter if the file has any seal, as it does once a
- * compaction has removed it. */
+ * If it is unclear whether the scribe has appended the batch, this seals the file. Lines before the seal get their
+ * results, and the rest stay queued for the next file. An error is therefore ignored if the file has a seal, whoever
+ * wrote it. A file that a compaction has removed has a seal too. */
 static int lines_commit(const char *lines, size_t len)
 {
 	enum scribing scribing;
@@ -152,9 +152,10 @@ static int lines_commit(const char *lines, size_t len)
 	return *items.successor ? 0 : err ? err : read_err;
 }
 
-/* Returns true if the batch may grow to `len` bytes by one more line. A batch grows beyond ANY_BATCH only if its requests
- * average MODEST_LINE or less. That slows larger requests on purpose: they make the snapshots large, and if writes were faster
- * than the snapshots, the log's files would pile up. */
+/* Returns true if the batch may grow to `len` bytes by one more line. The first line is always accepted. Further lines
+ * take a batch beyond ANY_BATCH only if its requests average MODEST_LINE bytes or less. That slows large requests on
+ * purpose: they make the snapshots large, and if writes were faster than the snapshots, the log's files would pile
+ * up. */
 static bool batch_takes(size_t len)
 {
 	const size_t most = batch.count > OWN_COMMIT_LINES ? OWN_COMMIT_BYTES : SCRIBE_SHARE;

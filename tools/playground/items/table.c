@@ -154,8 +154,8 @@ static enum verdict change_apply(
 	if (table->seq == ITEM_COUNT_MAX) /* a snapshot could not store a higher seq */
 		return ITEM_FULL;
 	if (strcmp(op, "create") == 0) {
-		/* An id that the client chose may be that of a deleted item. Its versions then start above `floor`, so
-		 * that the deleted item's ETags do not match again. */
+		/* An id that the client chose may be that of a deleted item. The new item's versions therefore start
+		 * above `floor`, so that the deleted item's ETags do not match again. */
 		const bool chosen = cJSON_HasObjectItem(cJSON_GetObjectItem(line, "set"), "id");
 
 		if (item)

@@ -146,8 +146,8 @@ enum http_role session_role(const char *hash)
 	return expired || session.issued_ms < passwords_ms ? ROLE_NONE : session.role;
 }
 
-/* A token begins with the time at which it was issued. So the loop waits only for a token that is younger than
- * FRESH_MS, and rejects an older unknown token at once. */
+/* A token begins with the time at which it was issued. An unknown token that is younger than FRESH_MS may have just
+ * been issued by another node, so the loop waits for its session. An older one is rejected at once. */
 enum http_role session_find(const char *token, char hash[TOKEN_HASH_SIZE])
 {
 	unsigned long long issued_ms = strtoull(token, NULL, 10);

@@ -80,7 +80,7 @@ cJSON *job_describe(const struct web_options *options, const char *const argv[],
  * errno. */
 static int spawn(struct job *job, const struct web_options *options, const char *const argv[])
 {
-	char home[] = "HOME=/nonexistent"; /* so `lokt why` shows no visitor a job's output */
+	char home[] = "HOME=/nonexistent"; /* hides jobs' saved output from `lokt why` */
 	char mount[PATH_MAX + 16], owner[32], *environment[] = {mount, owner, home, NULL, NULL};
 	posix_spawn_file_actions_t files;
 	posix_spawnattr_t attributes;
