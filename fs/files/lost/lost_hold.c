@@ -6,7 +6,7 @@
 #include "fs/system/proc/process.h"
 #include "note_index.h"
 
-#define FILES_MAX 64  /* the most descriptors on the mount that are read per process */
+#define FILES_MAX 64 /* the most descriptors on the mount that are read per process */
 /* The search for a hold's opener looks at this many processes at most: the process itself, and then its ancestors. */
 #define FAMILY_MAX 64
 
