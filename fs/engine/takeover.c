@@ -156,7 +156,8 @@ static int state_join(struct host *host, struct host *other, uint64_t above)
 	return 0;
 }
 
-/* Continues in the log of `other`. Returns 0 or an errno. */
+/* Makes `host` write to the log of `other` from now on. First merges the two states, unless that log is this host's own, and
+ * moves the files' contents to its directory. Returns 0 or an errno. */
 static int other_use(struct host *host, struct host *other)
 {
 	const bool own = is_own(&other->journal, &host->journal);

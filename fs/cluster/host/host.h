@@ -280,7 +280,8 @@ struct checkpoint_pointer {
 	bool complete;
 };
 
-/* These convert a checkpoint pointer to and from its text in etcd. checkpoint_pointer_read() returns false if the text is too short. */
+/* These convert a checkpoint pointer to and from its text in etcd. checkpoint_pointer_read() returns false if the text is
+ * too short. */
 void checkpoint_pointer_write(const struct checkpoint_pointer *pointer, char text[POINTER_ROOM]);
 bool checkpoint_pointer_read(struct checkpoint_pointer *pointer, const struct etcd_reply *reply);
 

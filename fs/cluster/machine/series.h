@@ -78,12 +78,13 @@ static inline void stamp_pack(struct pack *pack, struct stamp *stamp)
 
 /* file_delta_span.c */
 
-/* file_delta_spans_init() sets up the empty indexes of the per-file records (struct file_delta_span). file_delta_spans_finish() frees all the records. */
+/* file_delta_spans_init() sets up the empty indexes of the per-file records (struct file_delta_span).
+ * file_delta_spans_finish() frees all the records. */
 void file_delta_spans_init(struct series *series);
 void file_delta_spans_finish(struct series *series);
 
-/* file_delta_span_find() returns the record of the file `number`. file_delta_span_oldest() returns the record of the file that was stored
- * in full longest ago. Both return NULL if there is no such record. */
+/* file_delta_span_find() returns the record of the file `number`. file_delta_span_oldest() returns the record of the file
+ * that was stored in full longest ago. Both return NULL if there is no such record. */
 struct file_delta_span *file_delta_span_find(const struct series *series, uint64_t number);
 struct file_delta_span *file_delta_span_oldest(const struct series *series);
 

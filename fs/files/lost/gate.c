@@ -20,8 +20,9 @@ struct gate {
 	struct rival rival;
 	uint64_t returned; /* the claim of the grant that the request had to give back, or 0 */
 	struct spec spec;
-	bool delayed;        /* the request has `latest`, and its host cannot commit yet */
-	bool watches;        /* the request has `latest`, and `older` is reliable */
+	bool delayed; /* the request has `latest`, and its host cannot commit yet */
+	/* The request has `latest` and `older` is filled in, so is_superseded() can watch for a newer request. */
+	bool watches;
 	bool superseded;     /* a newer request with `latest` has reached the engine */
 	struct newest older; /* the newest claims with `latest` before this request */
 };

@@ -247,8 +247,8 @@ static uint64_t place_find(struct daemon *daemon, struct audit *audit, uint64_t 
 	const uint64_t at = file->base + offset + file->skipped;
 	const uint64_t next = journal_next(journal, &audit->pin, at);
 
-	if (at < audit->pin.to && next >= audit->pin.to &&
-		!audit->overrun) { /* the rest of its pass is gone */
+	/* If all the lines that the reader had left to read have been deleted, let it go on with newer lines, but only once. */
+	if (at < audit->pin.to && next >= audit->pin.to && !audit->overrun) {
 		audit->overrun = true;
 		audit->goal = 0;
 	}

@@ -48,8 +48,8 @@ enum search_outcome {
 	SEARCH_ASK,   /* it refuses, because only the user knows whose the result is */
 };
 
-/* Returns the directory that served the mount point last, which may be state_dir_scan::own, or NULL. With a shared home it prefers this
- * machine's directories, then those whose machine is uncertain, then those of other machines. */
+/* Returns the directory that served the mount point last, which may be state_dir_scan::own, or NULL. With a shared home it
+ * prefers this machine's directories, then those whose machine is uncertain, then those of other machines. */
 const struct candidate_dir *choice_latest(const struct state_dir_scan *scan);
 
 /* `latest` is the result of choice_latest(). */

@@ -11,7 +11,8 @@
 bool choice_message_options(
 	const struct options *options, const char *state, const struct text *saved);
 
-/* Warns that the mount leaves verdict::left, and names the commands that return to it. `found` has that directory's remaining locks. */
+/* Warns that the mount leaves verdict::left, and names the commands that return to it. `found` has that directory's
+ * remaining locks. */
 void choice_message_service_left(const struct options *options, struct choice_verdict verdict,
 	const struct candidate_dir *found);
 

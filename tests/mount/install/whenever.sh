@@ -10,7 +10,7 @@ need ruby whenever
 export GEM_PATH=$UNPACKED/usr/share/rubygems-integration/all: # the gems that tools/deps has unpacked
 user=()
 ! is_root || { others_ready && user=(as "$ada"); }
-mkdir -p bin && mkdir -m 777 work && cp "$LOKT" "$lib_tree/tests/harness/crontab" bin
+mkdir -p bin && mkdir -m 777 home && cp "$LOKT" "$lib_tree/tests/harness/crontab" bin
 schedule=$("$MANUAL" block lokt-cron.7 job_type) || fail "lokt-cron(7) has no recipe for whenever"
 lokt_start "$(for_others)"
 
@@ -33,7 +33,7 @@ deploy() {
 night() {
 	local command
 	command=$(sed -nE '/^[0-9]/ { s/^(\S+ +){5}//; s/([^\\])%.*/\1/; s/\\%/%/g; p }' ~/.crontab)
-	"${user[@]}" env -C work HOME="$T/work" PATH=/usr/bin:/bin SHELL=/bin/sh LOKT_MOUNT="$M" sh -ec "$command" >>mail 2>&1
+	"${user[@]}" env -C home HOME="$T/home" PATH=/usr/bin:/bin SHELL=/bin/sh LOKT_MOUNT="$M" sh -ec "$command" >>mail 2>&1
 }
 
 jobs_are() {
@@ -41,27 +41,27 @@ jobs_are() {
 }
 
 deploy 1
-touch work/slow
+touch home/slow
 night &
 old=$!
-wait_until 10 test -s work/ran || fail "the job does not run: $(<mail)"
+wait_until 10 test -s home/ran || fail "the job does not run: $(<mail)"
 deploy 2
 night
 same "the exit code of the new release, while the old one runs" 2 $?
-rm work/slow
+rm home/slow
 wait $old || fail "the old release's run fails: $(<mail)"
 check "the next night" night
-same "the runs" $'1 staging billing:run\n2 staging billing:run' "$(<work/ran)"
+same "the runs" $'1 staging billing:run\n2 staging billing:run' "$(<home/ran)"
 jobs_are "both releases are one job" "billing ok"
 check "lokt cron leaves the entry alone" cmp ~/.crontab <(LOKT_MOUNT=$M bin/lokt cron ~/.crontab 2>said)
 
 # A task with quotes, a % and two steps, and a log.
-rm work/ran
-deploy 3 "s|billing:run|runner 'Bill.run(%q(a b))' \&\& bin/rails second|; 1i set :output, '$T/work/log'"
+rm home/ran
+deploy 3 "s|billing:run|runner 'Bill.run(%q(a b))' \&\& bin/rails second|; 1i set :output, '$T/home/log'"
 check "a task with two steps" night
-same "its steps" $'3 staging runner Bill.run(%q(a b))\n3 staging second' "$(<work/ran)"
-touch work/down
+same "its steps" $'3 staging runner Bill.run(%q(a b))\n3 staging second' "$(<home/ran)"
+touch home/down
 night
 same "the exit code of a failure" 3 $?
 jobs_are "a failure is recorded" "billing failed"
-same "the log" "no database" "$(head -n 1 work/log)"
+same "the log" "no database" "$(head -n 1 home/log)"

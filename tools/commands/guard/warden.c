@@ -146,7 +146,8 @@ static void overtime_begin(struct warden *warden, struct warden_effects *fx)
 	warden->cut_short |= warden->guard == GUARD_WAITS;
 	bystanders_spare(warden, fx);
 	warden->overtime = true;
-	warden->outcome = OUTCOME_NONE; /* an earlier failure becomes CODE_OVERTIME */
+	/* Forget a failure that was already sent, so that outcome_report() sends CODE_OVERTIME in its place. */
+	warden->outcome = OUTCOME_NONE;
 	job_terminate(warden, after_ms == DURATION_UNSET ? KILL_AFTER_MS : after_ms, fx);
 	TELL(fx, REPORT_OVERTIME);
 	EMIT(fx, DO_REVIVE); /* a stopped guard would keep the lock */

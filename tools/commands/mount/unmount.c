@@ -35,7 +35,7 @@
 #include "service.h"
 
 #define SHOWN 10 /* the most locks, files or processes that one list shows */
-/* The most files in run/ that are checked. Each check reads the end of the log. */
+/* The most entries of run/ that are visited, folders included. Each check of a file reads the end of the log. */
 #define FILES_MAX 200
 #define END_MS 30000 /* how long to wait for the daemon to end */
 
