@@ -144,6 +144,7 @@ static void refused_freezes(void)
 		{"@all@label=" X64, ""},
 		{"a*b@label=x", "a * stands only at the end; write a prefix such as prod-*"},
 		{"@label=x", "a name is missing; write one such as db"},
+		{"a+b@label=x", "freezes cannot be joined with +; give each name its own file"},
 		{"a@label=", LABEL},
 		{"a@label=x" X64, LABEL},
 		{"a@label=x@label=y", LABEL},
