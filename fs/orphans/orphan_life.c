@@ -113,6 +113,7 @@ void orphan_end(struct host *host, const struct orphan *orphan)
 {
 	struct event event = {.kind = EVENT_CLOSE, .id = orphan->id, .reason = REASON_UNKNOWN};
 
+	/* An outcome that was written to the descriptor is lost with the old daemon, so the holder must report it again. */
 	event.outcome = orphan->outcome;
 	if (orphan->opener)
 		event.reason = process_end(orphan->opener, &event.signal);
