@@ -9,8 +9,7 @@ speed_programs = [cycles, executable('paced', 'paced.c', speed_crew, dependencie
 programs += speed_programs
 alias_target('bench-programs', speed_programs, loktfs_exe, lokt_exe, helpers)
 test('cycles of a lock', cycles, args: ['flock', meson.current_build_dir(), '8', 'one', '0.2', '0.1'], suite: ['speed', 'extra', 'once'])
-test('cycles without a lock are noticed', cycles, args: ['none', '-', '8', 'one', '0.2', '0.1'],
-  suite: ['speed', 'extra', 'once'], should_fail: true)
+test('cycles without a lock are noticed', bash, args: [files('overlap-noticed.sh'), cycles], suite: ['speed', 'extra', 'once'])
 
 # A moment of each benchmark.
 foreach name : ['tables', 'before', 'jobs', 'cluster', 'fleet', 'distance', 'profile', 'recovery', 'revival']
