@@ -40,7 +40,9 @@ host_start a session_ttl=3s
 check "the next mount is in the cluster" test -e "$M/leases/deploy"
 
 kill -STOP "$D" # a busy machine may run the daemon that late
-fusermount3 -uz "$M" && rm -r "${S:?}"/*
+wait_until 5 lib_halted "$D" || fail "the daemon does not stop"
+# rmdir also unmounts the copies in other tests' mount namespaces, which would keep the daemon running.
+fusermount3 -uz "$M" && rmdir "$M" && rm -r "${S:?}"/* || fail "cannot unmount and empty the directory"
 kill -CONT "$D"
 wait_until 10 lokt_ended || fail "the daemon does not end"
 check "the directory stays empty after umount: $(ls "$S")" test -z "$(ls "$S")"
