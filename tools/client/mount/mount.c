@@ -292,6 +292,18 @@ cJSON *mount_status_read(const struct mount *mount, const char *name)
 	return mount_status_path(mount, name, path) == 0 ? json_read(path) : NULL;
 }
 
+/* An empty list of keepers says that a hidden process has inherited the hold. But a host that is cut off from etcd also
+ * keeps showing a hold whose last descriptor is closed, so such a host gives no empty list. */
+void mount_keepers_add(const struct mount *mount, cJSON *status)
+{
+	cJSON *summary = keepers_find(mount->root, status) ? mount_summary_read(mount) : NULL;
+	const cJSON *cluster = json_object(summary, "cluster");
+
+	if (cluster && !json_is(cluster, "state", "serving"))
+		keepers_drop_unseen(status);
+	cJSON_Delete(summary);
+}
+
 cJSON *mount_status(const struct mount *mount, const char *name)
 {
 	cJSON *status = mount_status_read(mount, name);
@@ -302,7 +314,7 @@ cJSON *mount_status(const struct mount *mount, const char *name)
 		return NULL;
 	}
 	if (status)
-		keepers_find(mount->root, status);
+		mount_keepers_add(mount, status);
 	return status;
 }
 

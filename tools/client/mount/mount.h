@@ -66,7 +66,10 @@ char *mount_slurp(const struct mount *mount, const char *file);
  * accepts the status of a host that is still loading. The caller deletes it. NULL with errno set. */
 cJSON *mount_status_read(const struct mount *mount, const char *name);
 
-/* The status of one name, or of all (NULL), with what keepers_find() adds; the caller deletes it.
+/* Adds to `status` the processes that have inherited its holds, as keepers_find() describes. */
+void mount_keepers_add(const struct mount *mount, cJSON *status);
+
+/* The status of one name, or of all (NULL), with what mount_keepers_add() adds; the caller deletes it.
  * NULL with errno set; EIO if a host has not read its cluster's state yet. */
 cJSON *mount_status(const struct mount *mount, const char *name);
 

@@ -258,13 +258,22 @@ static void processes_look(struct keeper_search *search,
 		process_look(search, process.pid, found);
 }
 
-void keepers_find(const char *root, cJSON *status)
+/* Returns true if no process was found for one of the holders in keeper_search::left. */
+static bool search_has_unseen(const struct keeper_search *search)
+{
+	for (size_t i = 0; i < search->left.count; i++)
+		if (!keeper_first(search->left.at[i].holder))
+			return true;
+	return false;
+}
+
+bool keepers_find(const char *root, cJSON *status)
 {
 	cJSON *locks = cJSON_GetObjectItemCaseSensitive(status, "locks"), *lock;
 	struct keeper_search search = {0};
 
 	if (statx(AT_FDCWD, root, AT_STATX_DONT_SYNC, 0, &search.root) != 0)
-		return;
+		return false;
 	if (!locks)
 		lock_note(&search, status);
 	cJSON_ArrayForEach(lock, locks) {
@@ -280,9 +289,29 @@ void keepers_find(const char *root, cJSON *status)
 	cJSON_ArrayForEach(lock, locks) {
 		first_renew(lock);
 	}
+	const bool unseen = search_has_unseen(&search);
+
 	free(search.left.at);
 	free(search.present.at);
 	free(search.seen.at);
+	return unseen;
+}
+
+static void holder_drop_unseen(cJSON *holder)
+{
+	if (!keeper_first(holder))
+		cJSON_DeleteItemFromObjectCaseSensitive(holder, "keepers");
+}
+
+void keepers_drop_unseen(cJSON *status)
+{
+	cJSON *item;
+
+	holder_drop_unseen(cJSON_GetObjectItemCaseSensitive(status, "holder"));
+	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "holders"))
+		holder_drop_unseen(item);
+	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "locks"))
+		keepers_drop_unseen(item);
 }
 
 int64_t keeper_first(const cJSON *holder)

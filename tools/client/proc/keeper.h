@@ -3,6 +3,7 @@
 #ifndef TOOLS_KEEPER_H
 #define TOOLS_KEEPER_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include <cjson/cJSON.h>
@@ -10,8 +11,11 @@
 /* Searches /proc for the processes that have inherited a hold, and adds their pids to the holder as the array "keepers",
  * oldest first. This applies to each holder in `status` whose original process has ended or closed the descriptor. `status`
  * may cover one lock or all. The holders of one lock share these arrays, so do not change or detach them. `root` is the mount
- * point, but no request goes to the mount. */
-void keepers_find(const char *root, cJSON *status);
+ * point, but no request goes to the mount. Returns true if one of the arrays is empty, because no such process is visible. */
+bool keepers_find(const char *root, cJSON *status);
+
+/* Removes the empty arrays that keepers_find() has added to `status`. */
+void keepers_drop_unseen(cJSON *status);
 
 /* Returns the pid of the oldest process that has inherited this hold. Call keepers_find() first. Returns 0 if no such
  * process is visible, or if the process that took the lock still has it. */

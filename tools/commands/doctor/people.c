@@ -82,8 +82,15 @@ static void hold_note(struct doctor *doctor, const char *name, const cJSON *hold
 
 static void holders_check(struct doctor *doctor)
 {
+	const cJSON *cluster = json_object(doctor->status, "cluster");
 	int odd = 0, all = 0;
 
+	/* A host that is cut off still shows the holds that have ended since, and those would look inherited. */
+	if (cluster && !json_is(cluster, "state", "serving")) {
+		doctor_add(doctor, LEVEL_NOTE, "holders", "",
+			"not checked, because this host is not serving");
+		return;
+	}
 	json_each(lock, doctor->status, "locks") {
 		json_each(holder, lock, "holders") {
 			const char *what = json_true(lock, "deleted")

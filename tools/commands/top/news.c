@@ -8,7 +8,6 @@
 
 #include "base/duration.h"
 #include "base/json.h"
-#include "client/proc/keeper.h"
 #include "client/mount/mount.h"
 #include "base/output.h"
 #include "explain/cooldown.h"
@@ -113,7 +112,7 @@ static void status_take(struct top *top, const char *text)
 	cJSON *status = json_parse(text);
 
 	if (status)
-		keepers_find(top->mount->root, status);
+		mount_keepers_add(top->mount, status);
 	if (json_count(status, "locks") > 0)
 		next_runs_note(top->mount, status, NULL);
 	if (status && rows_set(&top->rows, status, top->filter, top->order)) {
