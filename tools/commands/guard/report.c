@@ -37,14 +37,17 @@ static void break_add(char out[REPORT_TEXT], const cJSON *event, const cJSON *cl
 }
 
 /* Appends the reason why the hold was revoked, as the audit log shows it. The event is in the log already, because the
- * daemon logs each change before it announces it. */
-static void revocation_add(char out[REPORT_TEXT], const struct duty *duty, int64_t ttl_ms)
+ * daemon logs each change before it announces it. Returns true if the hold has probably ended with this host's session
+ * in a cluster, because the log shows no other cause. */
+static bool revocation_add(char out[REPORT_TEXT], const struct duty *duty, int64_t ttl_ms)
 {
 	const int64_t token = (int64_t)duty->hold.token;
 	cJSON *broken = history_last(duty->mount, "force-break", NULL, "token", token);
 	cJSON *stale =
 		broken ? NULL : history_last(duty->mount, "stale-break", NULL, "token", token);
 	cJSON *cluster = cluster_read(duty->mount);
+	const bool cut_off =
+		cluster && !broken && !stale && !duty->renewer.token && !duty->renewer.lease;
 
 	if (broken)
 		break_add(out, broken, cluster);
@@ -56,14 +59,16 @@ static void revocation_add(char out[REPORT_TEXT], const struct duty *duty, int64
 		text_append(out, REPORT_TEXT, "its lease was released, or etcd was restored");
 	else
 		text_append(out, REPORT_TEXT,
-			cluster ? "this host was cut off, or the hold expired or was broken"
+			cut_off ? "this host was cut off, or the hold expired or was broken"
 				: "it expired or was broken");
 	cJSON_Delete(cluster);
 	cJSON_Delete(broken);
 	cJSON_Delete(stale);
+	return cut_off;
 }
 
-static void cause_add(
+/* Appends how the hold was lost. Returns true if it has probably ended with this host's session in a cluster. */
+static bool cause_add(
 	char out[REPORT_TEXT], const struct duty *duty, const struct report *report, bool inquire)
 {
 	const enum hold_state state = report->state;
@@ -82,9 +87,10 @@ static void cause_add(
 	else if (duty->reentered && !duty->renewer.token)
 		text_append(out, REPORT_TEXT, "the ancestor's hold has ended");
 	else if (inquire)
-		revocation_add(out, duty, report->ttl_ms);
+		return revocation_add(out, duty, report->ttl_ms);
 	else
 		text_append(out, REPORT_TEXT, "the daemon has revoked it");
+	return state == STATE_SESSION_EXPIRED;
 }
 
 /* Appends the result of signalling the job: the text `done` if every process got the signal, and otherwise which
@@ -110,6 +116,19 @@ static void outcome_add(char out[REPORT_TEXT], const struct survivors *survivors
 		strerror(survivors->err));
 }
 
+/* Appends why a session usually ends, and how the job could outlast that. A guard that runs under an ancestor's hold
+ * gives no advice, because only the ancestor's --grace would help. */
+static void outage_add(char out[REPORT_TEXT], const struct duty *duty)
+{
+	text_append(out, REPORT_TEXT,
+		"; the usual cause is an outage of etcd, the network or the daemon");
+	if (duty->reentered || duty->grace_ms != DURATION_UNSET)
+		return;
+	text_append(out, REPORT_TEXT, "; to keep the job running through an outage, %s",
+		duty->request->ttl_ms == DURATION_UNSET ? "add --grace 5m"
+							: "replace --ttl with --grace 5m");
+}
+
 static const char *trouble_spell(int err)
 {
 	if (err == ENOTCONN || err == ECONNABORTED || err == ENOENT)
@@ -133,13 +152,25 @@ static void kept_add(char out[REPORT_TEXT], const struct duty *duty, const struc
 	text_append(out, REPORT_TEXT, "; to see how to end it: %s why %s", advice_lokt(), name);
 }
 
-void report_spell(
+static void loss_add(
 	char out[REPORT_TEXT], const struct duty *duty, const struct report *report, bool inquire)
 {
 	static const char *const done[] = {[LOST_KILL] = "its command was killed",
 		[LOST_TERM] = "its command was sent SIGTERM",
 		[LOST_WARN] = "its command continues without it"};
 
+	text_append(out, REPORT_TEXT, "the hold is lost (");
+	const bool session_ended = cause_add(out, duty, report, inquire);
+
+	text_append(out, REPORT_TEXT, "); ");
+	outcome_add(out, &report->survivors, done[duty->on_lost]);
+	if (session_ended)
+		outage_add(out, duty);
+}
+
+void report_spell(
+	char out[REPORT_TEXT], const struct duty *duty, const struct report *report, bool inquire)
+{
 	snprintf(out, REPORT_TEXT, "%s: ", duty->request->names);
 	if (report->kind == REPORT_TROUBLE) {
 		text_append(
@@ -153,9 +184,6 @@ void report_spell(
 	} else if (report->kind == REPORT_KEPT) {
 		kept_add(out, duty, &report->survivors);
 	} else {
-		text_append(out, REPORT_TEXT, "the hold is lost (");
-		cause_add(out, duty, report, inquire);
-		text_append(out, REPORT_TEXT, "); ");
-		outcome_add(out, &report->survivors, done[duty->on_lost]);
+		loss_add(out, duty, report, inquire);
 	}
 }

@@ -91,7 +91,7 @@ const char *freeze_clause(const struct job_row *row, bool blame)
 static const char *loss_text(const cJSON *last)
 {
 	if (json_is(last, "reason", "gone"))
-		return "its host was lost";
+		return "its host was lost or cut off";
 	if (json_is(last, "reason", "reboot"))
 		return "ended by a reboot";
 	return json_is(last, "event", "force-break") ? "its hold was broken" : "its hold expired";

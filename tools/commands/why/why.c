@@ -19,6 +19,7 @@
 #include "client/mount/name.h"
 #include "base/output.h"
 #include "base/prose.h"
+#include "base/str.h"
 #include "explain/near.h"
 #include "explain/why/reasons.h"
 #include "explain/refusal.h"
@@ -146,6 +147,35 @@ static bool has_never_run(const struct reasons *reasons, const cJSON *records)
 		!json_is(reasons->status, "state", "held");
 }
 
+/* Returns the run or the log entry whose lock ended with its host's session, if the output has mentioned one, or NULL. A
+ * job's record comes first, because the log entry may be too old to be found. */
+static const cJSON *session_loss_find(const struct reasons *reasons, const struct trouble *trouble)
+{
+	for (size_t i = 0; i < trouble->rows.count; i++) {
+		const cJSON *last = trouble->rows.all[i].last;
+
+		if (json_is(last, "reason", "gone"))
+			return last;
+	}
+	if (json_is(reasons->end, "reason", "gone") && !json_is(reasons->status, "state", "held"))
+		return reasons->end;
+	return NULL;
+}
+
+/* Says why a host's session can end, and what lets a lock outlast that. It names all three causes, because they usually
+ * leave the same entries in the log. `loss` may be NULL. */
+static void session_loss_print(const struct target *target, const cJSON *loss)
+{
+	if (!loss)
+		return;
+	const char *host = json_text(loss, "host");
+
+	prose("  cause   %s%s crashed, was cut off from etcd, or restarted Lokt\n",
+		*host ? "the host " : "its host", host);
+	prose("  note    %sa longer session_ttl outlasts only an outage; see lokt-cluster(7)\n",
+		str_if(!*target->path, "guard --grace outlasts an outage and a restart of Lokt; "));
+}
+
 static void text_print(const struct target *target, const struct reasons *reasons,
 	const struct trouble *trouble, const struct advice *advice)
 {
@@ -155,6 +185,7 @@ static void text_print(const struct target *target, const struct reasons *reason
 	if (reasons->trouble)
 		why_output_print(&target->mount, reasons, trouble->records);
 	reasons_print(reasons);
+	session_loss_print(target, session_loss_find(reasons, trouble));
 	suspects_print(&target->mount, reasons->status);
 	if (!reasons->trouble) /* as after an acknowledgement */
 		why_output_print(&target->mount, reasons, trouble->records);
