@@ -13,6 +13,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/processes.h"
+#include "base/str.h"
 #include "base/system.h"
 #include "base/user.h"
 #include "client/freeze.h"
@@ -63,22 +64,35 @@ static int point_choose(char point[PATH_MAX])
 	return CODE_OK;
 }
 
-/* Returns true if a process on this host holds the lock or waits for it. A lease does not count, since it needs no
- * running daemon, unless it belongs to `guard --grace`. */
-static bool is_in_use(const struct mount *mount, const cJSON *lock)
+/* Returns the first holder or waiter of the lock that is a process on this host, or NULL. A lease does not count, since
+ * it needs no running daemon, unless it belongs to `guard --grace`. */
+static const cJSON *local_user_find(const struct mount *mount, const cJSON *lock)
 {
 	json_each(claim, lock, "holders")
 		if ((!json_is(claim, "kind", "lease") || holder_has_grace(claim)) &&
 			!host_is_other(mount, claim))
-			return true;
+			return claim;
 	json_each(claim, lock, "waiters")
 		if (!host_is_other(mount, claim))
-			return true;
-	return false;
+			return claim;
+	return NULL;
+}
+
+/* Names the process on this host that `claim` belongs to, in a cluster. The lock's description names only its first
+ * holder, which may run on another host. Returns "" if `claim` is that holder, or is NULL. */
+static const char *local_user_text(const cJSON *lock, const cJSON *claim)
+{
+	const struct party user = party_of(claim);
+	const bool waits = user.position > 0;
+
+	if (!*user.host || (!waits && user.token == lock_of(lock).holder.token))
+		return "";
+	return str("on this host, %s (%s) %s it", who_text(&user), process_text(&user),
+		waits ? "waits for" : "also holds");
 }
 
 /* Lists the first few of the locks that are held, waited for or frozen, and returns their total number. With `in_use`, it
- * considers only those that is_in_use() accepts. */
+ * considers only those that a process on this host holds or waits for. */
 static int locks_print(const struct mount *mount, const cJSON *status, bool in_use)
 {
 	int count = 0;
@@ -86,13 +100,15 @@ static int locks_print(const struct mount *mount, const cJSON *status, bool in_u
 	json_each(lock, status, "locks") {
 		const cJSON *freeze = freezes_last(lock, NULL);
 		const bool frozen = freeze && json_is(lock, "state", "frozen");
+		const cJSON *user = in_use ? local_user_find(mount, lock) : NULL;
 
-		if (in_use && !is_in_use(mount, lock))
+		if (in_use && !user)
 			continue;
 		const char *text = frozen ? freeze_text(freeze, true) : obstacle_text(lock);
 
 		if (*text && count++ < SHOWN)
-			say_result("%s is %s", json_text(lock, "name"), text);
+			say_result("%s is %s%s", json_text(lock, "name"), text,
+				str_opt("; ", local_user_text(lock, user)));
 	}
 	if (count > SHOWN)
 		printf("and %d more\n", count - SHOWN);

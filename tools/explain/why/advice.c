@@ -51,18 +51,19 @@ static const char *capacity_text(enum role role)
 	return role == ROLE_OWNER ? "for the declaration's owner: " : "";
 }
 
-/* Says whom to ask, and for what. The caller's own user may have the item under another label. */
+/* Says whom to ask, and for what. The caller's own user may have the item under another label. It does not name a host
+ * that is gone, because the user can act from any host. */
 static void ask_advise(
 	struct advice *advice, const struct reasons *reasons, const cJSON *item, const char *what)
 {
 	const struct party whom = party_of(item);
+	const char *where = reasons_host_is_gone(reasons, item) ? "" : host_text(&whom);
 
 	if (caller_is_user(&reasons->caller, item))
-		advice->ask =
-			str("ask %s%s, which runs as you, %s", whom.owner, host_text(&whom), what);
+		advice->ask = str("ask %s%s, which runs as you, %s", whom.owner, where, what);
 	else
-		advice->ask = str("ask %s%s %s", label_with_user(whom.owner, whom.uid).text,
-			host_text(&whom), what);
+		advice->ask =
+			str("ask %s%s %s", label_with_user(whom.owner, whom.uid).text, where, what);
 }
 
 /* Returns the effect of a forced release. It names the user, since holds of several users may have one label. */
@@ -168,6 +169,11 @@ static void release_advise(struct advice *advice, const struct reasons *reasons)
 	if (lease) {
 		advice_add(advice, victims_text("releases your lease", lease, name),
 			"lokt unlock %s", name);
+		return;
+	}
+	if (caller_is_user(&reasons->caller, holder) && reasons_host_is_gone(reasons, holder)) {
+		does = "force-releases it; if its host is only cut off, its job may still be running";
+		force_advise(advice, does, name, holder);
 		return;
 	}
 	stop_advise(advice, holder, &reasons->caller);

@@ -146,7 +146,7 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 	cJSON *holder;
 	int shown = 0;
 
-	*reasons = (struct reasons){.name = name, .status = target_status(target)};
+	*reasons = (struct reasons){.mount = mount, .name = name, .status = target_status(target)};
 	if (!reasons->status)
 		return errno;
 	next_runs_note(mount, reasons->status, NULL);
@@ -176,6 +176,11 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 	reasons->role =
 		rights_role(mount, &reasons->caller, json_object(reasons->status, "declared"));
 	return 0;
+}
+
+bool reasons_host_is_gone(const struct reasons *reasons, const cJSON *item)
+{
+	return host_of(item) && host_has_left(reasons->mount, item);
 }
 
 /* Returns true for a mkdir lock in use, or for a file that names a running process other than an ancestor. USE_LIVE alone
@@ -239,7 +244,7 @@ static bool is_above(const cJSON *holder)
 	return token && strtoll(token, NULL, 10) == json_int(holder, "token", -1);
 }
 
-static void holder_print(const cJSON *item)
+static void holder_print(const struct reasons *reasons, const cJSON *item)
 {
 	const struct party holder = party_of(item);
 	const int64_t renewals = json_int(item, "renewals", 0);
@@ -252,7 +257,9 @@ static void holder_print(const cJSON *item)
 		str_if(holder.lease, "as a lease"), holder_reason_text(&holder));
 	const char *notes = str_join("; ", str_opt("a job runs under it: ", json_text(item, "job")),
 		str_if(has_process && is_above(item), "this command runs under it"),
-		keeper_text(&holder));
+		keeper_text(&holder),
+		str_if(reasons_host_is_gone(reasons, item),
+			"its host is gone: it is down, unmounted or cut off"));
 
 	prose("  held    by %s since %s%s%s%s\n", party_text(item), json_text(item, "acquired_ts"),
 		str_opt(" until ", json_text(item, "expires_at")), str_opt(", ", terms),
@@ -286,7 +293,7 @@ static void cooldown_print(const cJSON *cooldown)
 		cooldown_allows_retry(cooldown) ? ", except a retry" : "");
 }
 
-static void list_print(const struct lock_view *lock, const char *key)
+static void list_print(const struct reasons *reasons, const struct lock_view *lock, const char *key)
 {
 	const int count = json_count(lock->json, key);
 	int shown = 0;
@@ -297,7 +304,7 @@ static void list_print(const struct lock_view *lock, const char *key)
 		if (party_of(item).position > 0)
 			waiter_print(item, lock->name);
 		else
-			holder_print(item);
+			holder_print(reasons, item);
 	}
 	if (count > SHOWN)
 		prose("          and %d more\n", count - SHOWN);
@@ -395,8 +402,8 @@ void reasons_print(const struct reasons *reasons)
 	if (lock.cooldown)
 		cooldown_print(lock.cooldown);
 	declaration_print(lock.json, "  ");
-	list_print(&lock, "holders");
-	list_print(&lock, "waiters");
+	list_print(reasons, &lock, "holders");
+	list_print(reasons, &lock, "waiters");
 	lost_print(lock.json, "  lost    ");
 	lockfile_print(&reasons->lockfile, lock.json);
 	removed_print(lock.json, "  beware  ");

@@ -14,6 +14,7 @@
 #define DENIALS 3 /* the last ones that are told */
 
 struct reasons {
+	const struct mount *mount;
 	const char *name;
 	cJSON *status;           /* as status/<name>.json, with "command" in what holds it */
 	cJSON *denials[DENIALS]; /* events, the last is the latest; NULL in front if fewer */
@@ -31,6 +32,9 @@ struct reasons {
 /* Asks the mount about the target. Returns 0 or an errno; either way, finish it. */
 int reasons_ask(struct reasons *reasons, const struct target *target);
 void reasons_finish(struct reasons *reasons);
+
+/* Returns true if the holder, freeze or cooldown `item` comes from a host that is no longer in the cluster. */
+bool reasons_host_is_gone(const struct reasons *reasons, const cJSON *item);
 
 /* Warns if the target is a PID file or a mkdir lock in use, which `command` does not take for a lock. */
 void reasons_warn_lockfile(const struct target *target, const char *command);
