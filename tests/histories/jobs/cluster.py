@@ -1,4 +1,4 @@
-"""A cluster as lokt-cluster(7) sets it up: TLS, a password, and otherwise the defaults of etcd and of loktfs."""
+"""A cluster with TLS and a password, as in lokt-cluster(7), and otherwise the defaults of etcd and of loktfs."""
 
 import contextlib
 import json

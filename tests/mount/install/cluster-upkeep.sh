@@ -31,7 +31,7 @@ on() {
 # host_mount HOST MEMBERS
 host_mount() {
 	check "$1 mounts" on "$1" "$(block 'lokt status --hosts' |
-		sed "s,--boot,& /mnt/$1,; s/e1,e2,e3/$2,host=$1,session_ttl=1m/")"
+		sed "s,--boot,& /mnt/$1,; s/e1,e2,e3/$2,host=$1/")"
 }
 
 all_reachable() {
