@@ -14,6 +14,7 @@ host_start a session_ttl=5s
 
 guard plain --overdue-after 1d -- ./work plain
 guard unwatched -- ./work unwatched
+guard leaseless --under-lease --owner nobody -- ./work leaseless
 guard timed --ttl 1h -- ./work timed
 guard outer --on-lost warn -- "$LOKT" guard outer --reenter -- ./work outer
 guard broken -- ./work broken
@@ -32,6 +33,8 @@ etcd_pause 0
 returns plain 137
 says plain "(this host's session was not confirmed in time); its command was killed; $outage"
 says plain "add --grace 5m"
+says leaseless "$outage"
+refute "guard advises a flag that --under-lease refuses" grep -e --grace leaseless.err
 says timed "replace --ttl with --grace 5m"
 wait "${guards[outer]}"
 same "the guards that name the outage" 2 "$(grep -c "$outage" outer.err)"
@@ -56,16 +59,18 @@ on b
 for name in plain unwatched; do
 	code 0 wait $name --timeout 1m
 	code 0 why $name
-	told "the host a crashed, was cut off from etcd, or restarted Lokt"
-	told "guard --grace outlasts an outage and a restart of Lokt; a longer session_ttl outlasts only an outage"
+	told "its host a crashed, was cut off from etcd, or restarted Lokt"
+	told "guard --grace 5m outlasts an outage or a restart of Lokt; the mount option session_ttl=1m outlasts only a short outage"
 done
 code 0 jobs
 told "its host was lost or cut off"
 
-# The job's record still has the cause while somebody else holds the lock.
-code 0 lock plain 1h
-code 2 why plain
-told "the host a crashed"
+# The cause is still named once somebody else has taken over.
+for name in plain unwatched; do
+	code 0 lock $name 1h
+	code 2 why $name
+	told "its host a crashed"
+done
 code 0 unlock plain
 code 0 guard plain -- true
 code 0 why plain

@@ -292,8 +292,8 @@ cJSON *mount_status_read(const struct mount *mount, const char *name)
 	return mount_status_path(mount, name, path) == 0 ? json_read(path) : NULL;
 }
 
-/* An empty list of keepers says that a hidden process has inherited the hold. But a host that is cut off from etcd also
- * keeps showing a hold whose last descriptor is closed, so such a host gives no empty list. */
+/* Drops the empty lists of keepers on a host that is cut off from etcd. Elsewhere such a list means that a hidden process
+ * has inherited the hold, but this host also keeps showing a hold whose release it cannot commit. */
 void mount_keepers_add(const struct mount *mount, cJSON *status)
 {
 	cJSON *summary = keepers_find(mount->root, status) ? mount_summary_read(mount) : NULL;

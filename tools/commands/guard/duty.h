@@ -46,6 +46,7 @@ struct duty {
 	int64_t grace_ms;
 	int64_t granted_ms; /* when the lock was granted, on CLOCK_BOOTTIME */
 	bool close;         /* --close: the command does not inherit the hold's descriptor */
+	bool under_lease; /* --under-lease was given; without such a lease, guard still takes a hold */
 	/* True if guard took no lock itself. The job runs under an ancestor's hold (--reenter), or under an existing
 	 * lease (--under-lease). */
 	bool reentered;

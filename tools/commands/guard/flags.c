@@ -68,7 +68,7 @@ static int no_fork_check(struct guard *guard, const struct args *args, const cha
 		{duty->close, "close"},
 		{guard->reenter, "reenter"},
 		{guard->request.retry_ms != 0, "retry"},
-		{guard->under_lease, "under-lease"},
+		{guard->duty.under_lease, "under-lease"},
 		{guard->request.overdue_ms != 0, "overdue-after"},
 	};
 
@@ -106,7 +106,7 @@ static int overdue_check(const struct guard *guard, const struct args *args)
 		return args_refuse(args,
 			"--overdue-after needs the exit code of each run, which guard may not record with --reenter; "
 			"give it to the outer guard instead");
-	if (guard->under_lease)
+	if (guard->duty.under_lease)
 		return args_refuse(args,
 			"--overdue-after needs the exit code of each run, which guard may not record with --under-lease; give it to lokt lock instead, and give --exit to lokt unlock");
 	return CODE_OK;
@@ -190,7 +190,7 @@ static bool args_read(struct guard *guard, struct args *args, int argc, char **a
 		*code = CODE_USAGE;
 	if (*code == CODE_OK && guard->request.overdue_ms)
 		*code = overdue_check(guard, args);
-	if (*code == CODE_OK && guard->under_lease)
+	if (*code == CODE_OK && guard->duty.under_lease)
 		*code = under_lease_check(guard, args);
 	return *code == CODE_OK;
 }
@@ -268,7 +268,7 @@ static bool flags_read(struct guard *guard, int argc, char **argv, const char *w
 		FLAG_TAKE(request),
 		{FLAG("reenter", FLAG_ON, &guard->reenter, NULL,
 			"run at once if an ancestor process holds the lock")},
-		{FLAG("under-lease", FLAG_ON, &guard->under_lease, NULL,
+		{FLAG("under-lease", FLAG_ON, &guard->duty.under_lease, NULL,
 			 "run under your owner label's lease, if it has one"),
 			.release = 4},
 

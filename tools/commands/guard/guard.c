@@ -104,7 +104,7 @@ static int guard_take(struct guard *guard)
 	int err = 0;
 
 	duty->reentered = guard->reenter && reenter_find(duty, slots, false);
-	if (!duty->reentered && guard->under_lease && (err = sublease_take(duty, slots)))
+	if (!duty->reentered && guard->duty.under_lease && (err = sublease_take(duty, slots)))
 		return err;
 	duty->granted_ms = boot_ms();
 	if (!duty->reentered) {
@@ -185,14 +185,16 @@ int guard_main(int argc, char **argv)
 		code = reenter_await(&guard.mount, guard.where, &guard.request, guard.quiet);
 	if (code == CODE_OK)
 		code = requeue_find_mount(&guard.mount, guard.where, &guard.request, guard.quiet);
-	code = acquire_size(&guard.mount, &guard.request, guard.reenter || guard.under_lease, code);
+	code = acquire_size(
+		&guard.mount, &guard.request, guard.reenter || guard.duty.under_lease, code);
 	if (code == CODE_OK)
 		code = requeue_heed_private(&guard.mount, &guard.request,
-			!guard.request.try && guard.request.timeout_ms != 0, guard.under_lease,
+			!guard.request.try && guard.request.timeout_ms != 0, guard.duty.under_lease,
 			guard.quiet);
 	if (code != CODE_OK)
 		return code == CODE_HELD ? (int)guard.refused : code;
-	const bool borrows = guard.reenter || guard.under_lease; /* then its run may not count */
+	const bool borrows =
+		guard.reenter || guard.duty.under_lease; /* then its run may not count */
 
 	overdue_prepare(&guard.mount, &guard.request, false, guard.quiet || borrows);
 	const int err = guard_take(&guard);

@@ -116,13 +116,13 @@ static void outcome_add(char out[REPORT_TEXT], const struct survivors *survivors
 		strerror(survivors->err));
 }
 
-/* Appends why a session usually ends, and how the job could outlast that. A guard that runs under an ancestor's hold
- * gives no advice, because only the ancestor's --grace would help. */
+/* Appends why a session usually ends, and how the job could outlast that. It gives no advice where --grace would not
+ * help, as under an ancestor's hold, or would be refused, as with --under-lease. */
 static void outage_add(char out[REPORT_TEXT], const struct duty *duty)
 {
 	text_append(out, REPORT_TEXT,
 		"; the usual cause is an outage of etcd, the network or the daemon");
-	if (duty->reentered || duty->grace_ms != DURATION_UNSET)
+	if (duty->reentered || duty->under_lease || duty->grace_ms != DURATION_UNSET)
 		return;
 	text_append(out, REPORT_TEXT, "; to keep the job running through an outage, %s",
 		duty->request->ttl_ms == DURATION_UNSET ? "add --grace 5m"

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fts.h>
+#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -79,16 +80,17 @@ static const cJSON *local_user_find(const struct mount *mount, const cJSON *lock
 }
 
 /* Names the process on this host that `claim` belongs to, in a cluster. The lock's description names only its first
- * holder, which may run on another host. Returns "" if `claim` is that holder, or is NULL. */
+ * holder, which may run on another host. Returns "" if that description has the pid already, or `claim` is NULL. */
 static const char *local_user_text(const cJSON *lock, const cJSON *claim)
 {
 	const struct party user = party_of(claim);
 	const bool waits = user.position > 0;
 
-	if (!*user.host || (!waits && user.token == lock_of(lock).holder.token))
+	if (!*user.host || (!waits && !user.lease && user.token == lock_of(lock).holder.token))
 		return "";
-	return str("on this host, %s (%s) %s it", who_text(&user), process_text(&user),
-		waits ? "waits for" : "also holds");
+	return str("on this host, %s%s %s it", who_text(&user),
+		str_if(user.pid > 0, " (pid %" PRId64 ")", user.pid),
+		waits ? "waits for" : "holds");
 }
 
 /* Lists the first few of the locks that are held, waited for or frozen, and returns their total number. With `in_use`, it

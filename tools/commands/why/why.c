@@ -147,19 +147,16 @@ static bool has_never_run(const struct reasons *reasons, const cJSON *records)
 		!json_is(reasons->status, "state", "held");
 }
 
-/* Returns the run or the log entry whose lock ended with its host's session, if the output has mentioned one, or NULL. A
- * job's record comes first, because the log entry may be too old to be found. */
+/* Returns the last run of a job in trouble, or else the end of the lock's last hold, if that hold ended with its host's
+ * session. Otherwise it returns NULL. If the end of the hold is too far back in the log, the caller's job record has it. */
 static const cJSON *session_loss_find(const struct reasons *reasons, const struct trouble *trouble)
 {
-	for (size_t i = 0; i < trouble->rows.count; i++) {
-		const cJSON *last = trouble->rows.all[i].last;
+	const cJSON *end = reasons->end ? reasons->end : json_object(reasons->job, "last");
 
-		if (json_is(last, "reason", "gone"))
-			return last;
-	}
-	if (json_is(reasons->end, "reason", "gone") && !json_is(reasons->status, "state", "held"))
-		return reasons->end;
-	return NULL;
+	for (size_t i = 0; i < trouble->rows.count; i++)
+		if (json_is(trouble->rows.all[i].last, "reason", "gone"))
+			return trouble->rows.all[i].last;
+	return json_is(end, "reason", "gone") ? end : NULL;
 }
 
 /* Says why a host's session can end, and what lets a lock outlast that. It names all three causes, because they usually
@@ -168,12 +165,11 @@ static void session_loss_print(const struct target *target, const cJSON *loss)
 {
 	if (!loss)
 		return;
-	const char *host = json_text(loss, "host");
-
-	prose("  cause   %s%s crashed, was cut off from etcd, or restarted Lokt\n",
-		*host ? "the host " : "its host", host);
-	prose("  note    %sa longer session_ttl outlasts only an outage; see lokt-cluster(7)\n",
-		str_if(!*target->path, "guard --grace outlasts an outage and a restart of Lokt; "));
+	prose("  cause   an earlier holder lost it because its host%s crashed, was cut off from etcd, or restarted Lokt\n",
+		str_opt(" ", json_text(loss, "host")));
+	prose("  note    %sthe mount option session_ttl=1m outlasts only a short outage; see lokt-cluster(7)\n",
+		str_if(!*target->path,
+			"guard --grace 5m outlasts an outage or a restart of Lokt; "));
 }
 
 static void text_print(const struct target *target, const struct reasons *reasons,

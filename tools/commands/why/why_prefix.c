@@ -91,12 +91,12 @@ int prefix_explain(const struct mount *mount, const char *pattern, bool json)
 		return refusal_say(mount, DEED_READ, "status", errno, 0);
 	cJSON *records = records_read(mount, NULL);
 	const struct policy policy = {.records = records, .status = all};
-	struct reasons reasons = {
-		.mount = mount, .name = pattern, .status = status_make(&policy, pattern)};
+	struct reasons reasons = {.name = pattern, .status = status_make(&policy, pattern)};
 	const int code = json_is(reasons.status, "state", "free") ? CODE_OK : CODE_HELD;
 	struct advice advice = {0};
 
 	cluster_warn(json_object(all, "cluster"));
+	reasons.cluster = cJSON_Duplicate(json_object(all, "cluster"), true);
 	declaration_note(mount, reasons.status);
 	caller_find(&reasons.caller, mount, NULL);
 	reasons.role = rights_role(mount, &reasons.caller, json_object(reasons.status, "declared"));

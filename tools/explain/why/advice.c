@@ -139,11 +139,14 @@ static void force_advise(
 		json_int(item, "token", 0));
 }
 
-/* Returns the hold that the advice is about: the caller's own, or else the first. */
+/* Returns the hold that the advice is about: the caller's own, or else one whose host is gone, or else the first. */
 static const cJSON *hold_choose(const struct reasons *reasons)
 {
 	json_each(holder, reasons->status, "holders")
 		if (caller_runs(&reasons->caller, holder))
+			return holder;
+	json_each(holder, reasons->status, "holders")
+		if (reasons_host_is_gone(reasons, holder))
 			return holder;
 	return json_object(reasons->status, "holder");
 }
@@ -172,7 +175,9 @@ static void release_advise(struct advice *advice, const struct reasons *reasons)
 		return;
 	}
 	if (caller_is_user(&reasons->caller, holder) && reasons_host_is_gone(reasons, holder)) {
-		does = "force-releases it; if its host is only cut off, its job may still be running";
+		does = str(
+			"force-releases the hold; if %s is only cut off, the job may still run there",
+			party_of(holder).host);
 		force_advise(advice, does, name, holder);
 		return;
 	}

@@ -146,9 +146,10 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 	cJSON *holder;
 	int shown = 0;
 
-	*reasons = (struct reasons){.mount = mount, .name = name, .status = target_status(target)};
+	*reasons = (struct reasons){.name = name, .status = target_status(target)};
 	if (!reasons->status)
 		return errno;
+	reasons->cluster = cluster_read(mount);
 	next_runs_note(mount, reasons->status, NULL);
 	declaration_note(mount, reasons->status);
 	command_add(cJSON_GetObjectItemCaseSensitive(reasons->status, "holder"));
@@ -180,7 +181,8 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 
 bool reasons_host_is_gone(const struct reasons *reasons, const cJSON *item)
 {
-	return host_of(item) && host_has_left(reasons->mount, item);
+	return reasons->cluster && host_of(item) &&
+		!cluster_has_name(reasons->cluster, json_text(item, "host"));
 }
 
 /* Returns true for a mkdir lock in use, or for a file that names a running process other than an ancestor. USE_LIVE alone
@@ -215,6 +217,7 @@ void reasons_warn_lockfile(const struct target *target, const char *command)
 void reasons_finish(struct reasons *reasons)
 {
 	cJSON_Delete(reasons->status);
+	cJSON_Delete(reasons->cluster);
 	cJSON_Delete(reasons->end);
 	for (int i = 0; i < DENIALS; i++)
 		cJSON_Delete(reasons->denials[i]);
@@ -259,7 +262,7 @@ static void holder_print(const struct reasons *reasons, const cJSON *item)
 		str_if(has_process && is_above(item), "this command runs under it"),
 		keeper_text(&holder),
 		str_if(reasons_host_is_gone(reasons, item),
-			"its host is gone: it is down, unmounted or cut off"));
+			"the host %s is gone (down, unmounted or cut off)", holder.host));
 
 	prose("  held    by %s since %s%s%s%s\n", party_text(item), json_text(item, "acquired_ts"),
 		str_opt(" until ", json_text(item, "expires_at")), str_opt(", ", terms),

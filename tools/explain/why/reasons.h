@@ -14,9 +14,9 @@
 #define DENIALS 3 /* the last ones that are told */
 
 struct reasons {
-	const struct mount *mount;
 	const char *name;
 	cJSON *status;           /* as status/<name>.json, with "command" in what holds it */
+	cJSON *cluster;          /* the object "cluster" of status.json; NULL on a single host */
 	cJSON *denials[DENIALS]; /* events, the last is the latest; NULL in front if fewer */
 	cJSON *end;              /* the event that ended the last hold; NULL: not known */
 	struct caller caller;    /* under the label of its environment */
