@@ -1,4 +1,4 @@
-# Installs the documents, the completions and the unit.
+# Installs the documents, the completions and the units.
 data = get_option('prefix') / get_option('datadir')
 install_data('../../LICENSE', install_dir: data / 'doc/lokt')
 # The README's pictures and links lead into the source tree, so the installed copy has none.
@@ -19,3 +19,7 @@ configure_file(input: 'loktfs@.service.in', output: 'loktfs@.service',
   configuration: {'sbindir': get_option('prefix') / get_option('sbindir')},
   install_dir: get_option('prefix') / 'lib/systemd/system')
 install_data('loktfs-early@.service', install_dir: get_option('prefix') / 'lib/systemd/system')
+configure_file(input: 'lokt-cron-jobs.service.in', output: 'lokt-cron-jobs.service',
+  configuration: {'datadir': data},
+  install_dir: get_option('prefix') / 'lib/systemd/system')
+install_data('end-cron-jobs.sh', install_dir: data / 'lokt')

@@ -20,11 +20,14 @@ is_run_by() {
 	check "the job keeps its lock" inside lokt exists job
 	same "the enabled unit" "$1/lib/systemd/system/loktfs@.service" \
 		"$(inside readlink -e /etc/systemd/system/multi-user.target.wants/loktfs@mnt-lokt.service)"
+	same "the enabled unit for cron's jobs" "$1/lib/systemd/system/lokt-cron-jobs.service" \
+		"$(inside readlink -e /etc/systemd/system/multi-user.target.wants/lokt-cron-jobs.service)"
 }
 
 options=lease_ttl=7m,admins=adm
 check "the package" inside dpkg -i /new.deb
 check "the mount" inside lokt mount --boot -o $options
+check "the unit for cron's jobs" inside systemctl enable --now lokt-cron-jobs
 check "a lease" inside lokt lock kept 9h
 check "a job" inside systemd-run -q --unit job lokt guard job -- sleep 1d
 wait_until 20 inside lokt exists job || fail "the job does not run"
@@ -48,6 +51,7 @@ is_run_by /usr
 
 check "the job's end" inside systemctl stop job2
 check "the purge of the last install" inside dpkg -P loktfs
+refute "a link is left" test -L "$G/etc/systemd/system/multi-user.target.wants/lokt-cron-jobs.service"
 refute "the state is left" test -e "$G/var/lib/lokt"
 check "a new install" inside dpkg -i /new.deb
 inside lokt mount --boot 2>said >/dev/null || fail "$(<said)"
