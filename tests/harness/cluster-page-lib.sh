@@ -33,7 +33,8 @@ member_unit() {
 # members_start: gives e1, e2 and e3 the administrator's certificates, starts them, and creates the users.
 members_start() {
 	check "what the package does" admin 'id etcd || useradd -r etcd; rm -rf /var/lib/etcd; install -d -o etcd /var/lib/etcd'
-	follow 'install -o etcd'
+	follow 'install -d -o etcd'
+	ln -s e1 "$G/etc/default/etcd"
 	check "the members start" inside systemctl restart e1 e2 e3
 	follow 'auth enable'
 }

@@ -34,7 +34,8 @@ lib_statements() {
 			text+=${text:+$'\n'}$line
 			[[ $text != *leases/* || $text = *'rm '* ]] && bash -n <<<"$text" 2>/dev/null || continue
 		fi
-		[[ ! $text =~ $lib_acquires ]] || idiom_add "$1" "$text"
+		# The guide's question of who leads starts no job; cluster-taught-checks.sh runs it.
+		[[ ! $text =~ $lib_acquires || $text = 'lokt exists scheduler || exit' ]] || idiom_add "$1" "$text"
 		text=
 	done
 }

@@ -15,7 +15,7 @@ state_is() {
 
 # own N: prints a sed script that turns the text for e1 into that for member N.
 own() {
-	echo "/INITIAL_CLUSTER\|initial-cluster/!s/e1/e$1/g; s/0\.0\.0\.0/127.0.0.$1/; s,/var/lib/etcd/lokt,&$1,"
+	echo "/INITIAL_CLUSTER/!s/e1/e$1/g; s/0\.0\.0\.0/127.0.0.$1/; s,/var/lib/etcd/lokt,&$1,"
 }
 
 brief='s/session_ttl=1m/session_ttl=3s/'
@@ -38,7 +38,7 @@ wait_until 10 inside lokt exists --mount /srv/two/trial deploy || fail "the seco
 check "the trial ends" admin 'lokt unmount -f /srv/one/trial; lokt unmount -f /srv/two/trial; kill "$(<trial.pid)"'
 
 # ---- etcd ----
-follow 'openssl req'
+follow 'openssl req -x509'
 members_start
 refute "etcd without a user" admin 'env -u ETCDCTL_USER etcdctl get lokt/'
 
@@ -55,7 +55,7 @@ wait_until 10 state_is /mnt/lokt serving || fail "the unit does not serve"
 admin 'export LOKT_MOUNT=/mnt/lokt'
 
 # ---- a second host, from fstab, as a user of a shared etcd ----
-check "a user without the role root" admin 'etcdctl user add shared --interactive=false <lokt.password'
+check "a user without the role root" admin 'etcdctl user add shared --interactive=false </root/etcd/lokt.password'
 follow 'role add' 's/grant-role lokt/grant-role shared/'
 echo 'lokt /mnt/b fuse.loktfs cluster=prod,etcd=e1,e2,e3,ca=/etc/lokt/ca.pem,etcd_user=shared,compact=no,host=b,'\
 'password_file=/etc/lokt/lokt.password,session_ttl=3s,state=/var/lib/lokt/b 0 0' >"$G/etc/fstab"
@@ -83,11 +83,9 @@ wait_until 10 state_is /mnt/b joining || fail "the other host keeps its session"
 : >"$G/srv/end"
 
 # ---- the restore ----
-restorer=etcdctl
-! inside etcdutl version >/dev/null 2>&1 || restorer=etcdutl # as the page says
+check "the restore's id" admin "$("$MANUAL" code lokt-cluster.7 'Restoring a snapshot' | grep '^openssl rand')"
 for n in 1 2 3; do
-	inside rm -r /var/lib/etcd/lokt$n
-	follow 'snapshot restore' "$(own $n); s/^etcdctl/$restorer/"
+	follow 'snapshot restore' "s,default/etcd,default/e$n,"
 done
 check "the members start again" inside systemctl restart e1 e2 e3
 wait_until 30 gone $job || fail "guard does not return: $(<"$T/job")"
@@ -102,7 +100,7 @@ check "the second host gets a longer session" admin 'umount /mnt/b; mount /mnt/b
 inside lokt guard --mount /mnt/b guarded -- sh -c ': >/srv/held; until [ -e /srv/free ]; do sleep 0.1; done' >"$T/job" 2>&1 &
 job=$!
 wait_until 10 test -e "$G/srv/held" || fail "guard gets no lock: $(<"$T/job")"
-check "the hosts get it" admin 'openssl rand -hex 16 >lokt.password; cp lokt.password /etc/lokt'
+check "the hosts get it" admin "$("$MANUAL" code lokt-cluster.7 'Changing the password' | grep -E '^(openssl|install) ')"
 follow 'user passwd'
 check "a grant with the new password" inside lokt guard --mount /mnt/b x --timeout 1m -- true
 : >"$G/srv/free"

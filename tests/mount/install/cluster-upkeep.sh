@@ -58,7 +58,8 @@ members_await() {
 # member_remove NAME STAYING
 member_remove() {
 	local id
-	admin "export ETCDCTL_ENDPOINTS=https://$2:2379"
+	ln -sf "$2" "$G/etc/default/etcd"
+	admin "$(span '\. /root/etcd/login')"
 	id=$(admin "$(span 'etcdctl member list')" | sed -n "s/, started, $1,.*//p")
 	retried "$1 is not removed" "$(span 'etcdctl member remove') $id"
 	check "$1 stops" inside systemctl stop "$1"
@@ -98,14 +99,14 @@ job_end() {
 
 # ---- the cluster ----
 # etcd checks a peer's address against its certificate, and all connections here come from 127.0.0.1.
-loopback='/openssl rand/d; s/subjectAltName=/&DNS:localhost,/'
+loopback='s/subjectAltName=/&DNS:localhost,/'
 echo '127.0.0.1 localhost' | install -m 644 /dev/stdin "$G/etc/hosts"
 for n in {1..6}; do
 	member_unit "e$n"
 	machine "e$n" "1$n"
 done
 guest_boot || skip "systemd-nspawn cannot boot here: $(tail -n 1 "$T/daemon.log")"
-follow 'openssl req' "${loopback#*;}"
+follow 'openssl req -x509' "$loopback"
 members_start
 host_mount a e1,e2,e3
 host_mount b e1,e2,e3
@@ -116,14 +117,19 @@ job_start 2 b
 job_runs 1
 
 # ---- a new CA ----
-each_ca='for file in ca.pem /etc/lokt/ca.pem /etc/etcd/ca.pem; do'
-follow 'openssl req' "$loopback; 1s,^,mkdir new; cd new; ,"
-check "both CAs are trusted" admin "$each_ca cat new/ca.pem >>\$file; done"
+section='Changing the CA'
+trust=$(span 'install -m 600' && span 'install -o etcd')
+check "the old directory moves" admin "$(span 'mv -T')"
+follow 'openssl req -x509' "$loopback"
+follow /root/etcd.old/ca.pem
+check "both CAs are trusted" admin "$trust"
 members_restart
-check "the new certificate" admin 'install -o etcd -m 600 new/etcd.{pem,key} /etc/etcd'
+follow 'install -d -o etcd'
 members_restart
-check "only the new CA is trusted" admin "$each_ca cat new/ca.pem >\$file; done"
+check "only the new CA is trusted" admin "$(span 'openssl x509'); $trust"
+same "the CAs that are left" 1 "$(grep -c BEGIN "$G/etc/lokt/ca.pem")"
 members_restart
+section=
 job_runs 1
 
 # ---- new members under the same names ----
@@ -135,8 +141,8 @@ done
 job_runs 1
 
 # ---- new members under new names ----
-follow 'openssl req' "$loopback; /req -x509/,+1d; s/DNS:e1.*e3/DNS:e4,DNS:e5,DNS:e6/; 1s,^,cd new; ,"
-check "their certificate" admin 'install -o etcd -m 600 -D -t /etc/etcd-new new/{ca.pem,etcd.pem,etcd.key}; chmod 755 /etc/etcd-new'
+follow 'req -new -key' "$loopback; s/DNS:e1.*e3/DNS:e4,DNS:e5,DNS:e6/"
+check "their certificate" admin 'install -o etcd -m 600 -D -t /etc/etcd-new /root/etcd/{ca.pem,etcd.pem,etcd.key}; chmod 755 /etc/etcd-new'
 for name in e4 e5 e6; do
 	sed -i 's,/etc/etcd,&-new,' "$G/etc/default/$name"
 	member_add $name

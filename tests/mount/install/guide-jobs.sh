@@ -56,6 +56,7 @@ recipes() {
 	same "the night's first start" dump.sh "$(cron dump 1)"
 	on "$2"
 	same "another host's start at that time" "" "$(cron dump 0)"
+	same "a ping on that host after the failure" "" "$(cron "$ping" 0)"
 	same "the next hour" dump.sh "$(cron dump 0 's/retry 50m/retry 1ms/; s/--try/-w 1m/')"
 	same "the hour after a success" "" "$(cron dump 0 's/retry 50m/retry 1ms/')"
 

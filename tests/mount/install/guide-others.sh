@@ -16,6 +16,7 @@ for job in {deploy,hotfix,migrate,search,rebuild,backup,mirror,dump,photos,rotat
 	{queue,import,fetch,send,cleanup}.sh indexer scheduler bin/systemctl; do
 	printf '#!/bin/sh\nbasename "$0" .sh >>ran\n' | install /dev/stdin "$job"
 done
+printf '#!/bin/sh\n' | install /dev/stdin bin/systemd-notify # services.sh has the real one
 printf '#!/bin/sh\n' | install /dev/stdin bin/git # guide-truth.sh has the real one
 printf '#!/bin/sh\necho upgrade >>ran\nexit "$(cat gate)"\n' | install /dev/stdin upgrade.sh
 
@@ -92,12 +93,13 @@ gives 0 0 "lokt unfreeze 'prod-*'"
 ran_is "the holidays" "hotfix deploy"
 
 # ---- reboots: the same label of another user is another lease ----
-gives 0 "$ada" "lokt lock reboot"
-gives 0 "$bob" "lokt lock reboot"
-waits 1 "$carol" "$(recipe 'lokt lock reboot')"
-gives 0 "$ada" "lokt unlock reboot"
-ran_is "reboots" "systemctl systemctl systemctl"
-same "who is rebooting" "[$bob,$carol]" "$(status reboot '[.holders[].uid] | sort' -c)"
+turn=$(sed -n 's/%H/web1/; s/^ExecStart=\(lokt lock \)/\1/p' "$lib_tree/examples/reboots/lokt-reboot.service")
+check "ada's turn" as "$ada" sh -c "$turn"
+waits 1 "$bob" "$turn && systemctl reboot"
+refute "bob ends ada's turn" as "$bob" lokt unlock reboot --owner web1
+check "the end of ada's turn" as "$ada" lokt unlock reboot --owner web1
+ran_is "reboots" "systemctl"
+same "who is rebooting" "[$bob]" "$(status reboot '[.holders[].uid]' -c)"
 
 # ---- a reason, and a pipeline whose label another user has too ----
 gives 0 "$ada" "lokt lock staging 2h"
@@ -157,7 +159,7 @@ done
 
 # ---- a service waits for another user's ----
 mapfile -t entries < <(lines ExecStart= | grep -v -e --try)
-same "services" 2 ${#entries[@]}
+same "services" 3 ${#entries[@]}
 for line in "${entries[@]}"; do
 	hold_name "$line"
 	waits 1 "$bob" "$line"

@@ -223,15 +223,18 @@ latest() {
 	same "what is deployed" new "$(<work/deployed)"
 }
 
-# Two hosts never come back from their reboots, and the second host retires one of them.
+# A host never comes back from its reboot, and the second host retires it.
 reboots() {
-	local line='lokt lock reboot' host="s/..hostname."
-	same "two reboots" "systemctl systemctl" "$(runs "$ada" "$line" "$host/one/") $(runs "$ada" "$line" "$host/two/")"
-	same "the days of their leases" 30 "$(status reboot '.holder.ttl_ms / 86400000')"
+	local turn
+	turn=$(sed -n 's/^ExecStart=\(lokt lock \)/\1/p' "$lib_tree/examples/reboots/lokt-reboot.service")
+	check "the first turn" by "$ada" "${turn/\%H/one}"
+	check "the same host again" by "$ada" "${turn/\%H/one}"
+	same "the days of its lease" 30 "$(status reboot '.holder.ttl_ms / 86400000')"
 	on "$second"
-	same "the round stops" "" "$(runs "$ada" "$line" "$host/three/; s/timeout 4h/timeout 100ms/")"
+	turn=${turn/\%H/two}
+	refute "the round goes on" by "$ada" "${turn/timeout 4h/timeout 100ms}"
 	check "a retired host" by "$ada" "$(grep -o 'lokt unlock reboot --owner HOST' guide.md | sed s/HOST/one/)"
-	same "the round continues" systemctl "$(runs "$ada" "$line" "$host/three/")"
+	check "the round continues" by "$ada" "$turn"
 }
 
 # recipes FIRST SECOND: the jobs start on the first host, and a few on the second.

@@ -3,6 +3,7 @@
 # Every block of the guide runs as it stands and prints what the guide shows, for an ordinary user and for root.
 # harness/transcript.py has the rules. readme.sh and root-install.sh run tools/install and lokt cron, and first-day.sh the timer.
 # guide-lock-files.sh protects and clears the mount point, guide-ssh.sh runs the line for ssh, and whenever.sh the Ruby.
+# cluster-month.sh runs the rolling reboots, and cluster-taught-checks.sh the script that asks who leads.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
@@ -17,7 +18,7 @@ sed -e "/^## A watched cron job/r $T/inserted.md" -e "/^### Using guard inside a
 	-e "/^### Freeing the lock sooner/r $T/last.md" "$lib_tree/tools/docs/README.md" >"$guide"
 # A job in the background is a stand-in, so that no check depends on the time. boot.sh tests --boot.
 # The crontab's line runs too, so the board has one more run of the backup.
-rules=(--skip '^ssh |^job_type |tools/install|systemctl --user|crontab -l|/etc/cron.d|d=DIR|chattr|rm -rf' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
+rules=(--skip '^ssh |^job_type |tools/install|systemctl --user|lokt-reboot|examples/reboots|exists scheduler|here\b|crontab -l|/etc/cron.d|d=DIR|chattr|rm -rf' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
 	--replace ' --boot(\n.*)\nIt comes back.*' '\1' --replace '(backup +ok +)\.' '\1..')
 # The guide shows a terminal, where `declare` leaves out the columns that are empty.
 rules+=(--replace '(--group web\n.*FREEZE)\n(.*)' '\1 SLOTS OVERDUE\n\2 - -' --replace '(SLOTS)\n(.*)' '\1 OVERDUE\n\2 -')
@@ -27,7 +28,7 @@ follow() {
 	local home=$T/$1 count
 	mkdir -p "$home/.local/bin" "$home/www" "$T/srv"
 	cp "$LOKT" "$LOKTFS" "$lib_tree/examples/chat-alert.sh" "$home/.local/bin"
-	printf '#!/bin/sh\n[ "$*" = reboot ]\n' | install /dev/stdin "$home/.local/bin/systemctl" # never the real one
+	printf '#!/bin/sh\nexit 1\n' | install /dev/stdin "$home/.local/bin/systemctl" # never the real one
 	printf '#!/bin/sh\n' | install /dev/stdin "$home/.local/bin/curl"
 	cp "$home"/.local/bin/{curl,git} # guide-truth.sh has the real git
 	: >"$home/rows.csv"
@@ -35,14 +36,14 @@ follow() {
 	count=$(env -C "$home" -u XDG_STATE_HOME -u LOKT_OWNER -u LOKT_AGENT_ID HOME="$home" PATH="$home/.local/bin:$PATH" \
 		TMPDIR="$T" PYTHONUTF8=1 BRANCH=feature/login BUILD_ID=7 python3 "$lib_tree/tests/harness/transcript.py" "$guide" "${rules[@]}" \
 		"${@:2}") || fail "the guide is wrong for $1"
-	same "the commands in the guide" 104 "$count"
+	same "the commands in the guide" 108 "$count"
 }
 
 # The sentences name flags too.
 for command in guard cron lock unlock freeze unfreeze wait stats jobs last audit mount declare; do "$LOKT" $command --help; done >help
 while read -r flag; do
 	check "lokt has no flag $flag" grep -qE -e "$flag([ ,]|$)" help
-done < <(grep -v '^systemctl\|cp --backup\|--no-pager' "$guide" | grep -oE -e '--[a-z][a-z-]+' | sort -u)
+done < <(grep -v '^systemctl\|systemctl --failed\|cp --backup\|--no-pager' "$guide" | grep -oE -e '--[a-z][a-z-]+' | sort -u)
 
 # The user's systemd does not serve this HOME.
 in_home=(--replace '(serves you at .*)' '\1\nlokt: the mount is inside your home, …')

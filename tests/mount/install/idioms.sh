@@ -54,7 +54,7 @@ exit "${CODE:-0}"
 END
 printf '#!/bin/sh\n[ "$1" != mount ] && exec ${CUT:+timeout $CUT} "%s" "$@"\n' "$LOKT" >bin/lokt
 printf '#!/bin/sh\nexit 1\n' >bin/systemctl # no idiom may reach the real one
-printf '#!/bin/sh\n' >bin/git
+printf '#!/bin/sh\n' | tee bin/systemd-notify >bin/git
 printf '#!/bin/sh\nshift 2\nexec sh -c "$*"\n' >bin/ssh # after -tt HOST
 chmod +x bin/*
 ln -s m/{locks,leases,freezes,run} .

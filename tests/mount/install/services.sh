@@ -24,16 +24,7 @@ while not time.sleep(0.1):
 END
 cp "$G/srv/indexer" "$G/srv/scheduler"
 one=$("$MANUAL" block README /srv/indexer) && many=$("$MANUAL" block README SuccessExitStatus) || fail "the guide lacks a service"
-# This drop-in turns on a watchdog when the host gets the lock. WatchdogSec= would also kill the standbys, which send no pings.
-watchdog=$(
-	cat <<'END'
-[Service]
-NotifyAccess=all
-Environment=WATCHDOG_USEC=3600000000
-ExecStart=
-ExecStart=lokt guard scheduler --wait --timeout none -- sh -c 'systemd-notify WATCHDOG_USEC=${WATCHDOG_USEC} && exec /srv/scheduler'
-END
-)
+watchdog=$("$MANUAL" block README WATCHDOG_USEC | sed s/=30000000/=3600000000/) || fail "the guide lacks the watchdog"
 guest_unit index.service "$one" WatchdogSec=1h
 guest_unit forking.service "${one/=notify/=forking}"
 guest_unit a.service "$many" "$watchdog" RestartSec=0 Environment=LOKT_MOUNT=/mnt/a
