@@ -86,6 +86,9 @@ bool reserve_adopt(struct disk *disk, const struct segment *segment);
  * minute. */
 void reserve_report(struct disk *disk, uint64_t dropped);
 
+/* Returns true if the disk would be low on space after the log took `more` bytes. */
+bool reserve_is_low_after(const struct disk *disk, uint64_t more);
+
 /* Returns true if so little of the disk is free that the log should stop growing. */
 bool reserve_disk_is_low(const struct disk *disk);
 

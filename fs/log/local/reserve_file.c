@@ -1,0 +1,96 @@
+/* See reserve_file.h. */
+#include "reserve_file.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "disk.h"
+#include "fs/store/state_file.h"
+
+/* The number of empty files that long_names_make() creates, and the length of each name. A single name of 255 bytes would break
+ * backups: tar's ustar format allows only 100 bytes, and xz and rsync -b need room to append a suffix. */
+#define LONG_NAMES 3
+#define LONG_NAME 88
+
+const char *const reserve_names[RESERVE_FILES] = {"reserve.1", "reserve.2"};
+
+int reserve_allocate(int fd, int mode, uint64_t from, uint64_t to)
+{
+	if (from >= to || fallocate(fd, mode, (off_t)from, (off_t)(to - from)) == 0)
+		return 0;
+	return no_space(errno) || errno == EOPNOTSUPP ? errno : 0;
+}
+
+/* Extends a file with padding, wholly or not at all. NFS may report a full disk only at the sync. Returns true on success. */
+static bool range_write(int fd, uint64_t from, uint64_t to)
+{
+	if (segment_pad(fd, from, to) == 0 && fdatasync(fd) == 0)
+		return true;
+	file_shorten(fd, from);
+	return false;
+}
+
+int reserve_file_extend(const struct disk *disk, const char *name, uint64_t size)
+{
+	int fd = file_open(disk->dir, name, O_RDWR | O_CREAT), err = 0;
+	struct stat st;
+
+	if (fd < 0)
+		return no_space(errno) ? errno : 0;
+	if (fstat(fd, &st) == 0)
+		err = reserve_allocate(fd, 0, (uint64_t)st.st_size, size);
+	if (err == EOPNOTSUPP && !reserve_is_low_after(disk, size - (uint64_t)st.st_size) &&
+		range_write(fd, (uint64_t)st.st_size, size))
+		err = 0;
+	file_close(&fd);
+	return err;
+}
+
+/* Creates the empty files of rule 5 in reserve.h. Only XFS needs them, but they are made everywhere, because NFS or an
+ * overlay may hide an XFS. A failure is ignored. */
+static void long_names_make(const struct disk *disk)
+{
+	char name[LONG_NAME + 1];
+
+	for (int i = 0; i < LONG_NAMES; i++) {
+		snprintf(name, sizeof(name), RESERVE_PREFIX "%0*d",
+			LONG_NAME - (int)strlen(RESERVE_PREFIX), i);
+		int fd = file_open(disk->dir, name, O_RDONLY | O_CREAT);
+
+		file_close(&fd);
+	}
+}
+
+int reserve_files_extend(struct disk *disk, uint64_t each)
+{
+	int err;
+
+	if (each <= disk->reserve.each)
+		return 0;
+	if (no_space(err = reserve_file_extend(disk, reserve_names[0], each)) ||
+		no_space(err = reserve_file_extend(disk, reserve_names[1], each)) ||
+		no_space(err = reserve_file_extend(disk, RESERVE_ASIDE, disk->reserve.margin)))
+		return err;
+	long_names_make(disk);
+	disk->reserve.each = each;
+	return 0;
+}
+
+int reserve_candidate_open(int dir, const char *name, int flags, uint64_t need, uint64_t *length)
+{
+	int fd = file_open(dir, name, O_RDWR | flags), err = ENOENT;
+	const bool is_reserve = flags & O_CREAT; /* a file of the log must keep its length */
+	struct stat st;
+
+	if (fd >= 0 && fstat(fd, &st) == 0 && st.st_nlink == 1)
+		err = reserve_allocate(fd, FALLOC_FL_KEEP_SIZE, (uint64_t)st.st_size, need);
+	if (err == 0 ||
+		(err == EOPNOTSUPP && is_reserve && range_write(fd, (uint64_t)st.st_size, need)))
+		*length = (uint64_t)st.st_size > need ? (uint64_t)st.st_size : need;
+	else
+		file_close(&fd);
+	return fd;
+}
