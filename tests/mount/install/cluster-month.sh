@@ -144,6 +144,8 @@ done
 
 step "the shared job runs once and fails, which stops the pings of every host"
 soon 90 e1 'lokt jobs --trouble | grep "^dump *failed"'
+sleep 10 # a ping of the same minute may have come before the failure
+rm -f "$T"/e?/srv/pings
 for host in "${fleet[@]}"; do
 	soon 90 "$host" 'grep -x https://monitor.example/etcd /srv/pings'
 	refute "$host pings in trouble" grep -x https://monitor.example/ping "$T/$host/srv/pings"
