@@ -92,6 +92,11 @@ int segment_pad(int fd, uint64_t from, uint64_t to)
 
 int segment_cut(int fd, const struct segment *segment, uint64_t size)
 {
+	struct stat st;
+
+	/* Leave a file of the right size alone. If its last block is shared with a copy, even this cut needs a free block. */
+	if (!segment->length && fstat(fd, &st) == 0 && (uint64_t)st.st_size == size)
+		return 0;
 	if (segment->length > size && ftruncate(fd, (off_t)segment->length) == 0 &&
 		segment_pad(fd, size, segment->length) == 0)
 		return 0;

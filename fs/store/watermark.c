@@ -16,6 +16,8 @@
 #include "state_file.h"
 
 #define SYNCED "user.lokt.synced"
+/* How far the file "tokens" is kept above the log's limit. Each reboot raises that limit by a million. */
+#define TOKENS_AHEAD 10000000
 
 /* A line, or what is in the place of one. */
 struct line {
@@ -120,12 +122,17 @@ uint64_t note_tokens(int dir)
 	return tokens_said(&line);
 }
 
+/* It writes a higher number than it must, because a full disk may refuse a later write even to this short file. Btrfs does, and
+ * so does an XFS on which the file shares its block with a copy. The earlier number is then high enough. */
 int note_tokens_raise(int dir, uint64_t mark)
 {
-	const uint64_t before = note_tokens(dir);
-	const struct line line = line_of_tokens(before > mark ? before : mark);
+	const uint64_t before = note_tokens(dir), ahead = mark + TOKENS_AHEAD;
+	const struct line line = line_of_tokens(before > ahead ? before : ahead);
 	int fd = line_write(dir, NOTE_TOKENS, &line);
-	int err = fd >= 0 && fdatasync(fd) == 0 ? 0 : errno;
+
+	if (fd < 0 && (errno == ENOSPC || errno == EDQUOT) && before >= mark)
+		fd = file_open(dir, NOTE_TOKENS, O_RDONLY);
+	const int err = fd >= 0 && fdatasync(fd) == 0 ? 0 : errno;
 
 	file_close(&fd);
 	return err;

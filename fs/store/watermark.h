@@ -30,7 +30,7 @@ bool note_is_damaged(int dir, const char *name);
 /* The number; 0 if it is not known. */
 uint64_t note_tokens(int dir);
 
-/* Raises it to `mark`, if it is not that high. 0, or an errno. */
+/* Makes sure that the number is at least `mark`, and is synced. Returns 0 or an errno. */
 int note_tokens_raise(int dir, uint64_t mark);
 
 /* The line that was seen last; `seq` is 0 if that is not known. */
