@@ -176,7 +176,7 @@ int journal_directory(struct journal *journal);
 struct journal_space {
 	uint64_t keep;    /* bytes of history to keep */
 	uint64_t dropped; /* bytes of it that this server has given up for lack of space */
-	bool reusing;     /* the last file is one that was reused on a full disk */
+	bool full;        /* the log writes in space that it has set aside for a full disk */
 };
 struct journal_space journal_space(const struct journal *journal);
 

@@ -42,9 +42,11 @@ struct journal_space journal_space(const struct journal *journal)
 
 	if (is_lent(journal))
 		return journal->copier->space;
+	const bool reusing = disk->count > 0 && disk_last(disk)->size < disk_last(disk)->length;
+
 	return (struct journal_space){.keep = disk->keep,
 		.dropped = disk->reserve.dropped,
-		.reusing = disk->count > 0 && disk_last(disk)->size < disk_last(disk)->length};
+		.full = reusing || disk->reserve.on_runway};
 }
 
 uint64_t journal_first(const struct journal *journal)

@@ -37,6 +37,9 @@ foreach line : suite_lines
   if name in ['orphans', 'orphans-life', 'orphans-moved']
     test(name + '-without-ptrace', bash, suite: ['mount', 'extra', 'once'], env: in_build + ['LOKT_NO_PTRACE=1'], kwargs: how)
   endif
+  if name == 'power'
+    test(name + '-on-btrfs', bash, suite: ['mount', 'extra', 'once'], env: in_build + ['LOKT_DISK=btrfs'], kwargs: how)
+  endif
 endforeach
 
 # It runs a whole tools/test, so it runs alone.

@@ -164,8 +164,8 @@ static void log_render(const struct daemon *daemon, struct text *text)
 		host_standing(host).serving);
 	metric_write(text, "log_max_bytes", "History to keep: audit_max." OF_HOST, space.keep);
 	metric_write(text, "log_disk_full",
-		"Whether the log writes in space that it reused on a full disk." OF_HOST,
-		space.reusing);
+		"Whether the log writes in space that it reserved for a full disk." OF_HOST,
+		space.full);
 	metric_write(text, "log_dropped_bytes_total", "History given up for lack of space." OF_HOST,
 		space.dropped);
 }

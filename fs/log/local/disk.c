@@ -66,7 +66,7 @@ bool disk_last_open(struct disk *disk)
 			return false;
 	}
 	disk->end = disk->count ? segment_end(disk_last(disk)) : 0;
-	disk->reserve.room = disk->count ? disk_last(disk)->length : 0;
+	reserve_resume(disk);
 	return true;
 }
 

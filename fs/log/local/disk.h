@@ -120,7 +120,8 @@ int disk_settle(struct disk *disk, bool wait);
 /* Takes back what was appended from this offset of the last segment on. */
 void disk_cut(struct disk *disk, uint64_t offset);
 
-/* Whether the last segment is as long as one should be. It may get longer while the one before it is being synced. */
+/* Returns true if it is time for a new segment, as a rule because the last one is as long as one should be. It may get longer
+ * while the one before it is being synced, or to keep its runway. */
 bool disk_full(const struct disk *disk);
 
 /* Opens the last segment for appending. False with errno set. */

@@ -2,6 +2,7 @@
 #include "reserve.h"
 
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/statvfs.h>
@@ -13,11 +14,14 @@
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
 #include "reserve_file.h"
+#include "runway.h"
 
 #define MARGIN_MOST (128 << 10) /* a few hundred log lines */
 #define MARGIN_LEAST (2 << 10)
 #define FREE_MOST (16 << 20)   /* the most free space that the log leaves to others */
 #define TELL_NS 60000000000ULL /* between two warnings */
+/* How much history may be deleted in vain to make room for a rename, in margins. That is more than XFS needs for one. */
+#define SPENT_MARGINS 8
 
 static uint64_t least(uint64_t a, uint64_t b)
 {
@@ -33,6 +37,31 @@ void reserve_init(struct disk *disk)
 		margin = least(margin, (uint64_t)fs.f_blocks * fs.f_frsize / 32);
 	disk->reserve.margin = margin > MARGIN_LEAST ? margin : MARGIN_LEAST;
 	disk->reserve.room = disk->reserve.each = 0;
+	disk->reserve.volume = volume_kind_of(disk->dir);
+}
+
+void reserve_mark(const struct disk *disk, int fd)
+{
+	if (disk->reserve.volume == VOLUME_BTRFS)
+		volume_write_in_place(fd);
+}
+
+bool reserve_is_unmarked(const struct disk *disk, int fd)
+{
+	return disk->reserve.volume == VOLUME_BTRFS && volume_copies_on_write(fd);
+}
+
+void reserve_begin(struct disk *disk, uint64_t room)
+{
+	disk->reserve.room = room;
+	disk->reserve.spent = 0;
+	disk->reserve.unmarked = disk->reserve.on_runway = false;
+}
+
+void reserve_resume(struct disk *disk)
+{
+	reserve_begin(disk, disk->count ? disk_last(disk)->length : 0);
+	disk->reserve.unmarked = reserve_is_unmarked(disk, disk->fd);
 }
 
 bool reserve_is_low_after(const struct disk *disk, uint64_t more)
@@ -49,13 +78,24 @@ bool reserve_disk_is_low(const struct disk *disk)
 	return reserve_is_low_after(disk, 0);
 }
 
+bool reserve_wants_file(const struct disk *disk)
+{
+	if (disk->reserve.on_runway)
+		return runway_fits(disk);
+	return disk->reserve.unmarked && !reserve_disk_is_low(disk);
+}
+
 /* Makes the reserve files longer than the log file `fd` may get. They can then hold the next checkpoint, because the
  * state grows by fewer bytes than the lines that change it. */
 int reserve_extend(struct disk *disk, int fd, uint64_t size, uint64_t checkpoint, uint64_t *room)
 {
 	const uint64_t margin = disk->reserve.margin;
 	const uint64_t wanted = size + 2 * margin + least(size - checkpoint, 2 * margin);
-	int err = reserve_files_extend(disk, wanted + checkpoint + 2 * margin);
+	/* A file that has used its runway is long, and reserve files of that length would take that much space for good. */
+	const uint64_t lines = disk->reserve.volume == VOLUME_XFS_PARENT
+		? least(wanted, checkpoint + RUNWAY_BYTES / 4)
+		: wanted;
+	int err = reserve_files_extend(disk, lines + checkpoint + 2 * margin);
 
 	if (err == 0)
 		err = reserve_allocate(
@@ -67,8 +107,28 @@ int reserve_extend(struct disk *disk, int fd, uint64_t size, uint64_t checkpoint
 	if (err == EOPNOTSUPP && disk->count && disk_last(disk)->length &&
 		reserve_disk_is_low(disk))
 		return ENOSPC;
+	runway_allocate(disk, fd, wanted);
 	*room = wanted;
 	return 0;
+}
+
+/* Lets the log's last file use its runway, if the disk is nearly full. Returns true if it does. */
+static bool runway_enter(struct disk *disk)
+{
+	const uint64_t end = runway_end(disk);
+
+	if (end == 0)
+		return false;
+	disk->reserve.room = end;
+	if (disk->reserve.on_runway) /* a failed write has reset the room */
+		return true;
+	disk->reserve.on_runway = true;
+	message(LOG_WARNING,
+		"the disk of %s is full or nearly full: "
+		"the log uses its reserve, and no locks may be granted once its last %" PRIu64
+		"K are used up; free at least %dM",
+		disk->path, (end - disk_last(disk)->size) >> 10, RUNWAY_FREE >> 20);
+	return true;
 }
 
 int reserve_renew(struct disk *disk)
@@ -77,6 +137,8 @@ int reserve_renew(struct disk *disk)
 	const struct segment *last = disk->count ? disk_last(disk) : NULL;
 
 	if (!last || disk->state != DISK_WHOLE || last->size + reserve->margin <= reserve->room)
+		return 0;
+	if (runway_enter(disk))
 		return 0;
 	return reserve_extend(
 		disk, disk->fd, last->size, least(last->checkpoint, last->size), &reserve->room);
@@ -112,27 +174,67 @@ void reserve_report(struct disk *disk, uint64_t dropped)
 		disk->path);
 }
 
+static bool has_spent_enough(const struct disk *disk)
+{
+	return disk->reserve.spent >= SPENT_MARGINS * disk->reserve.margin;
+}
+
+/* Takes the log's oldest file out of the directory: renames it to `name`, or deletes it if `name` is NULL or the rename fails.
+ * Returns 0 or an errno. */
+static int oldest_remove(struct disk *disk, const char *name)
+{
+	char old[SEGMENT_NAME];
+
+	segment_name(disk->segments[0].start, old);
+	if (name) {
+		unlinkat(disk->dir, name, 0);
+		const int err = file_rename(disk->dir, old, name);
+
+		if (err == 0 || (no_space(err) && has_spent_enough(disk)))
+			return err;
+		disk->reserve.spent += disk->segments[0].size;
+	}
+	return unlinkat(disk->dir, old, 0) == 0 || errno == ENOENT ? 0 : errno;
+}
+
 /* Syncs the log first, because a newer file must be safe from a crash before the oldest is given up. Syncs the
  * directory last, because the old name must be gone before the file is overwritten. */
 int reserve_take_oldest(struct disk *disk, const char *name)
 {
-	char old[SEGMENT_NAME];
 	int err = disk->state == DISK_WHOLE || disk->state == DISK_TORN ? disk_sync(disk) : 0;
 
 	if (err != 0)
 		return err;
 	if (disk->segments[1].start >= disk->synced) /* rule 4 of disk.h */
 		return ENOSPC;
-	segment_name(disk->segments[0].start, old);
 	file_close(&disk->reader);
-	if (name)
-		unlinkat(disk->dir, name, 0);
-	if ((!name || file_rename(disk->dir, old, name) != 0) && unlinkat(disk->dir, old, 0) != 0 &&
-		errno != ENOENT)
-		return errno;
+	if ((err = oldest_remove(disk, name)) != 0)
+		return err;
 	reserve_report(disk, disk->segments[0].size);
 	memmove(disk->segments, disk->segments + 1, --disk->count * sizeof(*disk->segments));
 	return fsync(disk->dir) == 0 ? 0 : errno;
+}
+
+static bool may_make_rename_room(const struct disk *disk)
+{
+	return disk->count > 2 && !has_spent_enough(disk);
+}
+
+int reserve_make_rename_room(struct disk *disk)
+{
+	if (!may_make_rename_room(disk))
+		return ENOSPC;
+	const uint64_t size = disk->segments[0].size;
+	const int err = reserve_take_oldest(disk, NULL);
+
+	if (err == 0)
+		disk->reserve.spent += size;
+	return err;
+}
+
+bool reserve_cannot_rename(const struct disk *disk)
+{
+	return !may_make_rename_room(disk) && reserve_rename_fails(disk);
 }
 
 bool reserve_adopt(struct disk *disk, const struct segment *segment)
@@ -166,7 +268,7 @@ static int history_take(struct disk *disk, uint64_t need)
 	if (disk->count < 2)
 		return ENOSPC;
 	segment_name(disk->segments[0].start, name);
-	if ((fd = reserve_candidate_open(disk->dir, name, 0, need, &length)) < 0)
+	if ((fd = reserve_candidate_open(disk, name, false, need, &length)) < 0)
 		return disk->count > 2 ? reserve_take_oldest(disk, NULL) : ENOSPC;
 	file_close(&fd);
 	return reserve_take_oldest(disk, reserve_names[0]);
@@ -181,30 +283,42 @@ static int reserve_open(struct disk *disk, uint64_t need, const char **name, uin
 	do
 		for (size_t i = 0; i < RESERVE_FILES; i++) {
 			*name = reserve_names[i];
-			if ((fd = reserve_candidate_open(
-				     disk->dir, *name, O_CREAT, need, length)) >= 0)
+			if ((fd = reserve_candidate_open(disk, *name, true, need, length)) >= 0)
 				return fd;
 		}
 	while ((errno = history_take(disk, need)) == 0);
 	return -1;
 }
 
+/* Overwrites the reserve file `fd` with `data` and with padding up to `length`, and syncs it. Returns 0 or an errno. */
+static int file_overwrite(int fd, const char *data, size_t len, uint64_t length)
+{
+	int err = file_write_at(fd, data, len, 0);
+
+	if (err == 0)
+		err = segment_pad(fd, len, length);
+	return err == 0 && fsync(fd) != 0 ? errno : err;
+}
+
+/* On XFS and Btrfs it tries one file after another. There a file needs free blocks only if it shares them with a copy, or has no
+ * mark, so a newer one may do. Other copy-on-write file systems need them for every file, and get time to free some. */
 int reserve_reuse(
 	struct disk *disk, const char *data, size_t len, const char **name, uint64_t *length)
 {
-	int fd = reserve_open(disk, len + disk->reserve.margin * 3 / 2, name, length), err;
+	const uint64_t need = len + disk->reserve.margin * 3 / 2;
+	size_t tries = disk->reserve.volume == VOLUME_OTHER ? 1 : disk->count + 2;
+	int fd, err;
 
 	disk->reserve.each = 0;
-	if (fd < 0)
-		return -1;
-	if ((err = file_write_at(fd, data, len, 0)) == 0 &&
-		(err = segment_pad(fd, len, *length)) == 0 && fsync(fd) != 0)
-		err = errno;
-	if (err == 0)
-		return fd;
-	if (no_space(err)) /* a copy-on-write file system needs free blocks, so free these */
-		unlinkat(disk->dir, *name, 0);
-	file_close(&fd);
+	do {
+		if ((fd = reserve_open(disk, need, name, length)) < 0)
+			return -1;
+		if ((err = file_overwrite(fd, data, len, *length)) == 0)
+			return fd;
+		if (no_space(err))
+			unlinkat(disk->dir, *name, 0);
+		file_close(&fd);
+	} while (no_space(err) && --tries > 0);
 	errno = err;
 	return -1;
 }

@@ -10,8 +10,9 @@
  *   5. A reused file gets a longer name, so the directory needs room too. XFS keeps a small directory inside its inode, and
  *      cannot move it to a block once the disk is full. Empty files with long names make XFS do that in advance.
  *
- * A lack of inodes and a quota count as a full disk. A copy-on-write file system needs free blocks to overwrite a file, so
- * there the log depends on the blocks that it frees. An XFS with parent pointers needs free blocks for every rename.
+ * A lack of inodes and a quota count as a full disk. A copy-on-write file system needs free blocks to overwrite a file. So on
+ * Btrfs each new file is marked to be overwritten in place, and on others, such as ZFS, the log depends on the blocks that it
+ * frees. An XFS with parent pointers needs free blocks for every rename, so there the last file also has a runway: see runway.h.
  *
  * NFS cannot allocate past the end of a file, so only a reused file has a margin there, and the batch that finds the disk
  * full fails. NFS before 4.2 cannot allocate at all, so the reserve files are written and synced when they grow.
@@ -26,6 +27,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+
+#include "volume.h"
 
 #define RESERVE_PREFIX "reserve." /* begins the name of each file that only sets space aside */
 /* The name of a file that reserves disk space, so that a half-written end of the log can be quarantined on a full disk. */
@@ -48,6 +51,12 @@ struct reserve {
 	uint64_t reused; /* number of files that this server has overwritten to continue the log */
 	/* Time of the last warning about a full disk, on CLOCK_MONOTONIC; 0 if there was none. */
 	uint64_t told_ns;
+	/* Bytes of old log lines that were deleted to make room for a rename, since the log last began a file. */
+	uint64_t spent;
+	enum volume_kind volume; /* of the state directory */
+	/* Btrfs copies the log's newest file on write, because an older release or a restore has made it. */
+	bool unmarked;
+	bool on_runway; /* the disk is nearly full, and the log's newest file uses its runway */
 };
 
 /* Returns true if this errno means a full disk. */
@@ -59,6 +68,21 @@ static inline bool no_space(int err)
 /* Chooses how much space to allocate ahead of the log's end, from the size of the file system. Resets the record of
  * what is already allocated. */
 void reserve_init(struct disk *disk);
+
+/* Prepares an empty file for the log or for its reserve, so that its blocks can be overwritten on a full disk. */
+void reserve_mark(const struct disk *disk, int fd);
+
+/* Returns true if the file `fd` lacks the mark of reserve_mark(), and its file system needs one. */
+bool reserve_is_unmarked(const struct disk *disk, int fd);
+
+/* Notes that the log has begun a file, of which `room` bytes are allocated. */
+void reserve_begin(struct disk *disk, uint64_t room);
+
+/* Notes that the log continues in the file disk::fd, which an earlier server may have begun. */
+void reserve_resume(struct disk *disk);
+
+/* Returns true if a new file would be better prepared for a full disk than the log's last file, and the disk has room for it. */
+bool reserve_wants_file(const struct disk *disk);
 
 /* Allocates disk space in advance: first for the reserve files, then past the end of the log file `fd`. `size` is the
  * length of that file's lines, and `checkpoint` the length of its first line. `*room` is the number of bytes allocated
@@ -77,6 +101,13 @@ int reserve_reuse(
 /* Removes the oldest file from the log, to gain disk space. Renames the file to `name`, or deletes it if `name` is
  * NULL. The log must have a newer file. Returns 0 or an errno. */
 int reserve_take_oldest(struct disk *disk, const char *name);
+
+/* Deletes the log's oldest file after a rename has failed for lack of space. Returns 0 or an errno. It returns ENOSPC and
+ * deletes nothing if earlier deletions have not helped, since another program then takes all the space that is freed. */
+int reserve_make_rename_room(struct disk *disk);
+
+/* Returns true if the disk is too full for any rename, and reserve_make_rename_room() cannot change that. */
+bool reserve_cannot_rename(const struct disk *disk);
 
 /* Reuses a segment that is being dropped from the log as a reserve file, if the disk is too full to allocate that
  * reserve file. Returns true if it has taken the segment. */

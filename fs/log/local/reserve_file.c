@@ -33,9 +33,32 @@ static bool range_write(int fd, uint64_t from, uint64_t to)
 	return false;
 }
 
+/* Opens a reserve file. If it is missing, creates and marks it. Returns its descriptor, or -1 with errno set. */
+static int reserve_file_open(const struct disk *disk, const char *name)
+{
+	int fd = file_open(disk->dir, name, O_RDWR);
+
+	if (fd < 0 && errno == ENOENT && (fd = file_open(disk->dir, name, O_RDWR | O_CREAT)) >= 0)
+		reserve_mark(disk, fd);
+	return fd;
+}
+
+/* Opens a reserve file that is to get `size` bytes. If it is not marked and the disk has room, replaces it with a new one.
+ * Emptying and marking the old one would also change a backup that is a hard link to it. */
+static int reserve_file_renew(const struct disk *disk, const char *name, uint64_t size)
+{
+	int fd = reserve_file_open(disk, name);
+
+	if (fd < 0 || !reserve_is_unmarked(disk, fd) || reserve_is_low_after(disk, size) ||
+		unlinkat(disk->dir, name, 0) != 0)
+		return fd;
+	file_close(&fd);
+	return reserve_file_open(disk, name);
+}
+
 int reserve_file_extend(const struct disk *disk, const char *name, uint64_t size)
 {
-	int fd = file_open(disk->dir, name, O_RDWR | O_CREAT), err = 0;
+	int fd = reserve_file_renew(disk, name, size), err = 0;
 	struct stat st;
 
 	if (fd < 0)
@@ -49,6 +72,12 @@ int reserve_file_extend(const struct disk *disk, const char *name, uint64_t size
 	return err;
 }
 
+static void long_name(char name[LONG_NAME + 1], int number)
+{
+	snprintf(name, LONG_NAME + 1, RESERVE_PREFIX "%0*d",
+		LONG_NAME - (int)strlen(RESERVE_PREFIX), number);
+}
+
 /* Creates the empty files of rule 5 in reserve.h. Only XFS needs them, but they are made everywhere, because NFS or an
  * overlay may hide an XFS. A failure is ignored. */
 static void long_names_make(const struct disk *disk)
@@ -56,8 +85,7 @@ static void long_names_make(const struct disk *disk)
 	char name[LONG_NAME + 1];
 
 	for (int i = 0; i < LONG_NAMES; i++) {
-		snprintf(name, sizeof(name), RESERVE_PREFIX "%0*d",
-			LONG_NAME - (int)strlen(RESERVE_PREFIX), i);
+		long_name(name, i);
 		int fd = file_open(disk->dir, name, O_RDONLY | O_CREAT);
 
 		file_close(&fd);
@@ -79,14 +107,25 @@ int reserve_files_extend(struct disk *disk, uint64_t each)
 	return 0;
 }
 
-int reserve_candidate_open(int dir, const char *name, int flags, uint64_t need, uint64_t *length)
+bool reserve_rename_fails(const struct disk *disk)
 {
-	int fd = file_open(dir, name, O_RDWR | flags), err = ENOENT;
-	const bool is_reserve = flags & O_CREAT; /* a file of the log must keep its length */
+	char one[LONG_NAME + 1], other[LONG_NAME + 1];
+
+	long_name(one, 0);
+	long_name(other, 1);
+	return renameat2(disk->dir, one, disk->dir, other, RENAME_EXCHANGE) != 0 && no_space(errno);
+}
+
+int reserve_candidate_open(
+	const struct disk *disk, const char *name, bool is_reserve, uint64_t need, uint64_t *length)
+{
+	int fd = is_reserve ? reserve_file_open(disk, name) : file_open(disk->dir, name, O_RDWR);
+	int err = ENOENT;
 	struct stat st;
 
 	if (fd >= 0 && fstat(fd, &st) == 0 && st.st_nlink == 1)
 		err = reserve_allocate(fd, FALLOC_FL_KEEP_SIZE, (uint64_t)st.st_size, need);
+	/* Only a reserve file may get padding, because a file of the log must keep its length. */
 	if (err == 0 ||
 		(err == EOPNOTSUPP && is_reserve && range_write(fd, (uint64_t)st.st_size, need)))
 		*length = (uint64_t)st.st_size > need ? (uint64_t)st.st_size : need;

@@ -24,8 +24,12 @@ int reserve_file_extend(const struct disk *disk, const char *name, uint64_t size
 /* Makes both reserve files at least this long. A file that cannot be written is tried again when the margin is renewed. */
 int reserve_files_extend(struct disk *disk, uint64_t each);
 
+/* Returns true if the disk is too full for a rename. It tries one that changes nothing: two empty files exchange their names. */
+bool reserve_rename_fails(const struct disk *disk);
+
 /* Opens a file that has `need` bytes allocated, and sets its `length`. A file with a second name may be part of a backup, and
  * is left alone. Returns -1 if the file is of no use. */
-int reserve_candidate_open(int dir, const char *name, int flags, uint64_t need, uint64_t *length);
+int reserve_candidate_open(const struct disk *disk, const char *name, bool is_reserve,
+	uint64_t need, uint64_t *length);
 
 #endif

@@ -9,6 +9,7 @@
 #include "fs/store/quarantine.h"
 #include "fs/store/state_file.h"
 #include "fs/store/watermark.h"
+#include "runway.h"
 
 #define SEGMENTS 8                     /* at least, that the kept history is divided into */
 #define SEGMENT_MOST (2 * 1024 * 1024) /* of history: a new daemon has to read all of the last */
@@ -26,10 +27,14 @@ bool disk_full(const struct disk *disk)
 		return true;
 	if (segment->size < segment->length) /* a reused file is filled first */
 		return false;
+	if (reserve_wants_file(disk))
+		return true;
 	if (segment->size >= most && segment->checkpoint == 0)
 		segment_measure(disk->dir, segment);
 	/* A state that is longer than a segment must not be written more often than it is worth. */
-	return segment_history(segment) >= most && segment_history(segment) >= segment->checkpoint;
+	if (segment_history(segment) < most || segment_history(segment) < segment->checkpoint)
+		return false;
+	return runway_end(disk) == 0;
 }
 
 /* Deletes the oldest segments while the rest is history enough: never the newest that is safe. What an earlier daemon
@@ -81,6 +86,7 @@ static int new_write(struct disk *disk, const char *data, size_t len, bool safe,
 	fd = file_open(disk->dir, DISK_NEW, O_RDWR | O_APPEND | O_CREAT | O_EXCL);
 	if (fd < 0)
 		return -1;
+	reserve_mark(disk, fd);
 	disk->reserve.each = 0; /* the reserve files may have been deleted */
 	if ((err = file_write(fd, data, len)) == 0)
 		err = reserve_extend(disk, fd, len, len, room);
@@ -156,7 +162,7 @@ static int rotate_new(struct disk *disk, const struct segment *segment, const ch
 		return err;
 	}
 	last_replace(disk, segment, fd, safe);
-	disk->reserve.room = room;
+	reserve_begin(disk, room);
 	trim(disk);
 	paddings_cut(disk);
 	return 0;
@@ -170,20 +176,21 @@ static int rotate_reused(struct disk *disk, struct segment *segment, const char 
 	int fd, err;
 
 	spares_clear(&disk->spares);
+	if (reserve_cannot_rename(disk)) /* or each retry would write a whole file in vain */
+		return ENOSPC;
 	if ((err = before_sync(disk, true)) != 0)
 		return err;
 	if ((fd = reserve_reuse(disk, data, segment->size, &name, &segment->length)) < 0)
 		return errno;
 	err = new_name(disk, name, segment, true);
-	/* If the directory is full too, the oldest file makes room for the name. */
-	if (no_space(err) && disk->count > 2 && reserve_take_oldest(disk, NULL) == 0)
+	if (no_space(err) && reserve_make_rename_room(disk) == 0)
 		err = new_name(disk, name, segment, true);
 	if (err != 0) {
 		file_close(&fd);
 		return err;
 	}
 	last_replace(disk, segment, fd, true);
-	disk->reserve.room = segment->length;
+	reserve_begin(disk, segment->length);
 	disk->reserve.reused++;
 	reserve_report(disk, 0);
 	return 0;

@@ -1,0 +1,66 @@
+/* See volume.h. */
+#include "volume.h"
+
+#include <assert.h>
+#include <linux/fs.h>
+#include <linux/magic.h>
+#include <stdint.h>
+#include <sys/ioctl.h>
+#include <sys/vfs.h>
+
+/* The kernel's struct xfs_fsop_geom, of which only the flags matter here. Its header is part of xfsprogs, and not of the
+ * kernel's headers. See ioctl_xfs_fsgeometry(2). */
+struct xfs_geometry {
+	uint32_t before[23];
+	uint32_t flags;
+	uint64_t after[20];
+};
+static_assert(sizeof(struct xfs_geometry) == 256, "the size is part of the ioctl's number");
+
+#define XFS_GEOMETRY_IOCTL _IOR('X', 126, struct xfs_geometry)
+#define XFS_GEOMETRY_PARENT (1U << 25)
+
+static bool has_parent_pointers(int dir)
+{
+	struct xfs_geometry geometry = {0};
+
+	return ioctl(dir, XFS_GEOMETRY_IOCTL, &geometry) == 0 &&
+		(geometry.flags & XFS_GEOMETRY_PARENT);
+}
+
+enum volume_kind volume_kind_of(int dir)
+{
+	struct statfs fs;
+
+	if (fstatfs(dir, &fs) != 0)
+		return VOLUME_OTHER;
+	/* On a 32-bit machine f_type is signed, and Btrfs's number is negative. */
+	switch ((uint32_t)fs.f_type) {
+	case BTRFS_SUPER_MAGIC: return VOLUME_BTRFS;
+	case XFS_SUPER_MAGIC: return has_parent_pointers(dir) ? VOLUME_XFS_PARENT : VOLUME_XFS;
+	default: return VOLUME_OTHER;
+	}
+}
+
+bool volume_copies_on_write(int fd)
+{
+	int flags = 0;
+
+	return ioctl(fd, FS_IOC_GETFLAGS, &flags) == 0 && !(flags & FS_NOCOW_FL);
+}
+
+void volume_write_in_place(int fd)
+{
+	const int compression = FS_COMPR_FL | FS_NOCOMP_FL;
+	int flags = 0;
+
+	if (ioctl(fd, FS_IOC_GETFLAGS, &flags) != 0)
+		return;
+	/* A file inherits these flags from its directory. Btrfs refuses to clear them and to set FS_NOCOW_FL in one call. */
+	if (flags & compression) {
+		flags &= ~compression;
+		ioctl(fd, FS_IOC_SETFLAGS, &flags);
+	}
+	flags |= FS_NOCOW_FL;
+	ioctl(fd, FS_IOC_SETFLAGS, &flags);
+}

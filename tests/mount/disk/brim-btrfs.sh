@@ -1,0 +1,55 @@
+#!/usr/bin/env bash
+# suites: once extra long
+# On a Btrfs whose data is full, beside a program that keeps writing, locks work as on ext4: also after a power failure, and
+# with a state from before the files were marked.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/brim-lib.sh" || exit 1
+
+need chattr lsattr
+old=$(brim_release) || exit
+
+# unmarked FILE…: prints those that Btrfs copies on write.
+unmarked() {
+	lsattr "$@" | awk '$1 !~ /C/ { print $2 }'
+}
+
+# ---- a new state, in a directory whose files are compressed ----
+brim_make btrfs
+mkdir -m 700 "$S" && chattr +c "$S"
+lokt_start
+same "grants with room" 2000 "$(brim_grants 2000 0)"
+brim_fill
+brim_writer_start
+same "grants on the full disk" 8000 "$(brim_grants 8000 0)"
+same "the metric" 1 "$(brim_metric disk_full)"
+brim_survives "$old"
+
+for round in 1 2 3; do
+	check "round $round: a lease" "$LOKT" --mount "$M" lock lease-$round 1h
+	check "round $round: a freeze" "$LOKT" --mount "$M" freeze frozen-$round 1h
+	same "round $round: grants before the cut" 1500 "$(brim_grants 1500 0)"
+	token=$(brim_token) || exit
+	brim_cut
+	brim_writer_start
+	same "round $round: the leases and freezes" "$round $round" "$(find "$M/leases" -type f | wc -l) $(find "$M/freezes" -type f | wc -l)"
+	within "round $round: the next token" $((token + 1)) $((1 << 53)) "$(brim_token)"
+done
+lokt_stop
+
+# ---- the state of a release that marks nothing, with a backup of hard links ----
+unmarking=$("$lib_tree/tests/promises/build-release.sh" 0.12.0) || fail "cannot build 0.12.0"
+brim_make btrfs
+LOKTFS=$unmarking/loktfs lokt_start
+same "grants of 0.12.0" 7000 "$(brim_grants 7000 0)"
+mkdir "$T/fs/backup" && ln "$S"/reserve.[012] "$T/fs/backup"
+before=$(cksum "$T"/fs/backup/*)
+check "the upgrade" "$LOKTFS" --upgrade "$M"
+lokt_started
+brim_token >/dev/null
+same "the files without a mark" "" "$(unmarked "$S"/reserve.[012] "$(lib_stored | tail -n 1)")"
+same "the backup" "$before" "$(cksum "$T"/fs/backup/*)"
+same "its files without a mark" 3 "$(unmarked "$T"/fs/backup/* | wc -l)"
+brim_fill
+brim_writer_start
+same "grants after the upgrade" 8000 "$(brim_grants 8000 0)"
+lokt_stop

@@ -1,0 +1,64 @@
+#!/usr/bin/env bash
+# suites: once extra long
+# A full XFS with parent pointers renames nothing. The log then lives on the runway of its last file. When that is used up, it
+# deletes history only while that helps, and an idle daemon does not keep writing.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/brim-lib.sh" || exit 1
+
+old=$(brim_release) || exit
+
+written() {
+	sed -n 's/^wchar: //p' "/proc/$D/io"
+}
+
+# ---- a young log, on a disk that had 32 MB free ----
+brim_make xfs-parent
+brim_leave 32000000
+lokt_start
+same "the metric with room" 0 "$(brim_metric disk_full)"
+brim_fill
+brim_writer_start
+same "the first grants" 10000 "$(brim_grants 10000 0)"
+same "the metric" 1 "$(brim_metric disk_full)"
+check "the warning" grep -q "is full or nearly full" "$LOKT_CRASHLOG/syslog"
+brim_survives "$old"
+same "more grants" 11000 "$(brim_grants 11000 0)"
+
+brim_empty
+same "grants with room again" 10 "$(brim_grants 10 0)"
+same "the metric with room again" 0 "$(brim_metric disk_full)"
+within "the size of a reserve file" 1 $((5 << 20)) "$(stat -c %s "$S/reserve.1")"
+lokt_stop
+
+# ---- a disk that fills slowly must not cost the runway ----
+brim_make xfs-parent
+lokt_start
+same "grants for a history" 40000 "$(brim_grants 40000 0)"
+brim_leave 10000000
+same "grants on a nearly full disk" 5000 "$(brim_grants 5000 0)"
+brim_fill
+brim_writer_start
+same "grants on the full disk" 15000 "$(brim_grants 15000 0)"
+
+# ---- the end of the runway. An open descriptor keeps each deletion from freeing space, as a quicker writer would ----
+within "the files of the log" 12 99 "$(lib_stored | wc -l)"
+holders=()
+for file in $(lib_stored); do
+	exec {fd}<"$file"
+	holders+=("$fd")
+done
+within "the grants until the end" 0 20000 "$(brim_grants 100000 8)"
+# One file of 2 MiB goes in vain. Now and then XFS finds room for a rename, and another goes before the next.
+within "the history that is lost" 1 $((7 << 20)) "$(brim_metric dropped_bytes_total)"
+before=$(written)
+sleep 2
+within "the bytes that an idle daemon writes" 0 10000 $(($(written) - before))
+for fd in "${holders[@]}"; do exec {fd}<&-; done
+brim_empty
+same "grants with room again" 10 "$(brim_grants 10 10)"
+check "the log's chain" "$LOKT" --mount "$M" audit verify
+
+# ---- if nobody else takes the space, deleting history keeps locks working ----
+brim_fill
+same "grants without a rival" 70000 "$(brim_grants 70000 5)"
+lokt_stop
