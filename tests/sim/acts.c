@@ -350,7 +350,8 @@ static void act_disk(void)
 	struct disk_faults *faults = &world->faults;
 
 	if (faults->full || faults->sync_bad) {
-		*faults = (struct disk_faults){.filled = faults->filled};
+		*faults = (struct disk_faults){
+			.filled = faults->filled, .nameless = faults->nameless};
 		say("the disk is well again");
 	} else if (below(3) == 0) {
 		faults->short_writes = 3;

@@ -108,8 +108,11 @@ static void after_death(enum end how)
 static bool go_on(enum end how, int code)
 {
 	while (!world->failure[0]) {
+		/* A power failure may damage the whole newest file, and it takes a rename to quarantine that. */
+		const bool stuck = world->faults.nameless && world->judge.power_lost;
+
 		if (how == END_EXIT && code != 0 &&
-			(world->faults.full || world->faults.sync_bad)) {
+			(world->faults.full || world->faults.sync_bad || stuck)) {
 			say("the server gives up: %s", world->told_by_server);
 			world->faults = (struct disk_faults){0};
 			how = END_BOTH;

@@ -14,6 +14,7 @@
 #include "story.h"
 
 #define FILL_STEP 3
+#define NAMELESS_STEP 80
 #define BOOT_WALL 1790000000000000000LL /* in 2026 */
 
 void time_pass(uint64_t ns)
@@ -44,11 +45,19 @@ static bool disk_fills(void)
 	return dice_once(&dice, 12);
 }
 
+/* Returns true if the disk fills late in this schedule, when the log has a history, and then refuses each rename. */
+static bool renames_fail(void)
+{
+	struct dice dice = dice_of(world->seed, 0, 201);
+
+	return !disk_fills() && dice_once(&dice, 24);
+}
+
 void schedule_begin(void)
 {
 	struct dice dice = dice_of(world->seed, 0, 99);
 
-	world->steps = disk_fills() ? STEPS_MAX : 24 + dice_below(&dice, 40);
+	world->steps = disk_fills() || renames_fail() ? STEPS_MAX : 24 + dice_below(&dice, 40);
 	world->wall_ns = BOOT_WALL;
 	schedule_boot();
 }
@@ -61,7 +70,7 @@ const char *schedule_options(void)
 
 	snprintf(options, sizeof(world->options), "state=/state,allow_other,deadlock_timeout=%s",
 		deadlocks[dice_below(&dice, 4)]);
-	strcat(options, dice_once(&dice, 2) ? ",audit_max=32K" : "");
+	strcat(options, dice_once(&dice, 2) || renames_fail() ? ",audit_max=32K" : "");
 	strcat(options, dice_once(&dice, 8) ? ",max_holds=3,max_waiters=3" : "");
 	strcat(options, records_options());
 	return options;
@@ -100,6 +109,10 @@ void schedule_step(void)
 	if (i == FILL_STEP && disk_fills()) {
 		world->faults.filled = true;
 		say("another program fills the disk");
+	}
+	if (i == NAMELESS_STEP && renames_fail()) {
+		world->faults.filled = world->faults.nameless = true;
+		say("another program fills the disk, which then refuses each rename");
 	}
 	if (i >= world->steps)
 		close_down();

@@ -17,6 +17,11 @@
 #include "story.h"
 #include "vdisk.h"
 
+/* What one server may spend on a disk that refuses each rename: rewrites of a reserve file, and bytes of history before its last
+ * deletion. The bytes are eight times the reserve's margin, which is 2K here. */
+#define RENAMES_IN_VAIN 24
+#define DELETED_IN_VAIN (16 << 10)
+
 static bool in_use(const struct vfile *vfile)
 {
 	for (size_t i = 0; i < world->n_vfds; i++)
@@ -349,6 +354,25 @@ static void history_leaves(const struct vfile *vfile)
 		judge_log();
 }
 
+/* Refuses a rename on a disk that has no room for one. After a few of those, the server must stop preparing files for them. */
+static int rename_refuse(const char *from)
+{
+	say("the disk has no room to rename %s", from);
+	if (strncmp(from, "reserve.", 8) == 0 && ++world->judge.renames_failed > RENAMES_IN_VAIN)
+		fail("the server keeps rewriting %s, which it cannot rename", from);
+	return oops(ENOSPC);
+}
+
+/* Counts a file of the log that is deleted while renames fail. That frees nothing here, so the server must soon stop. */
+static void deletion_judge(const struct vfile *vfile)
+{
+	if (!world->faults.nameless || !world->judge.renames_failed || vfile->log_start == NONE)
+		return;
+	if (world->judge.deleted_in_vain >= DELETED_IN_VAIN)
+		fail("%s is deleted, although earlier deletions have not helped", vfile->name);
+	world->judge.deleted_in_vain += vfile_lines_len(vfile);
+}
+
 int __wrap_renameat(int from_dir, const char *from, int to_dir, const char *to)
 {
 	char room[TEXT], other[TEXT];
@@ -357,6 +381,8 @@ int __wrap_renameat(int from_dir, const char *from, int to_dir, const char *to)
 
 	if (!vfile)
 		return oops(ENOENT);
+	if (world->faults.nameless)
+		return rename_refuse(from);
 	point("before a rename");
 	history_leaves(vfile);
 	if (old)
@@ -374,6 +400,8 @@ int __wrap_renameat2(int from_dir, const char *from, int to_dir, const char *to,
 {
 	char room[TEXT];
 
+	if (flags & RENAME_EXCHANGE) /* the virtual disk lacks the files with long names */
+		return oops(world->faults.nameless ? ENOSPC : ENOENT);
 	if ((flags & RENAME_NOREPLACE) && vfile_find(name_in(to_dir, to, room)))
 		return oops(EEXIST);
 	return __wrap_renameat(from_dir, from, to_dir, to);
@@ -427,6 +455,7 @@ int __wrap_unlinkat(int dir, const char *name, int flags)
 	if (!vfile)
 		return oops(ENOENT);
 	point("before it removes a file");
+	deletion_judge(vfile);
 	history_leaves(vfile);
 	vfile_name(vfile, "");
 	if (!vfile->durable_name[0])

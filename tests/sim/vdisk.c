@@ -151,7 +151,8 @@ bool vdisk_is_outgrown(void)
 	const bool large = !end || end - last->data > STATE_SMALL;
 	const bool used = !aside || aside->len < ASIDE_ROOM;
 
-	return world->faults.filled && (large || used || world->judge.reserve_failed);
+	return world->faults.filled &&
+		(large || used || world->judge.reserve_failed || world->faults.nameless);
 }
 
 /* Some of what was appended since the last sync. */
