@@ -350,6 +350,9 @@ static int directory_change(struct disk *disk)
 /* Quarantines a damaged end, if need be in the place of the oldest file. Returns 0 or an errno. */
 static int damage_mend(struct disk *disk)
 {
+	if (disk->damage.left &&
+		reserve_cannot_rename(disk)) /* or each retry would copy it in vain */
+		return ENOSPC;
 	if (damage_settle(disk))
 		return 0;
 	int err = errno;
