@@ -18,7 +18,7 @@ static void stream_line(struct file *file)
 	}
 	if (file->cut)
 		fail("a reader of audit sees half a line, and is not told that it missed the rest");
-	if (world->faults.filled && (!h || strlen(h) < strlen(",\"h\":\"\"}") + 64)) {
+	if (world->judge.history_given_up && (!h || strlen(h) < strlen(",\"h\":\"\"}") + 64)) {
 		file->cut = true; /* its file was reused */
 		return;
 	}

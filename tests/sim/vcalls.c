@@ -17,11 +17,6 @@
 #include "story.h"
 #include "vdisk.h"
 
-/* What one server may spend on a disk that refuses each rename: rewrites of a reserve file, and bytes of history before its last
- * deletion. The bytes are eight times the reserve's margin, which is 2K here. */
-#define RENAMES_IN_VAIN 24
-#define DELETED_IN_VAIN (16 << 10)
-
 static bool in_use(const struct vfile *vfile)
 {
 	for (size_t i = 0; i < world->n_vfds; i++)
@@ -347,30 +342,24 @@ int __wrap_fdatasync(int fd)
 	return __wrap_fsync(fd);
 }
 
-/* On a filled disk a file may go before the judge has had another reason to read it. */
+/* On a full disk a file may go before the judge has had another reason to read it, and in the middle of a reader's line. */
 static void history_leaves(const struct vfile *vfile)
 {
-	if (world->faults.filled && vfile_is_history(vfile))
-		judge_log();
+	if (!(world->faults.filled || world->faults.full) || !vfile_is_history(vfile))
+		return;
+	judge_log();
+	world->judge.history_given_up = true;
+	world->judge.renames_failed = 0;
 }
 
-/* Refuses a rename on a disk that has no room for one. After a few of those, the server must stop preparing files for them. */
+/* Refuses a rename on a disk that has no room for one. The server may try a reserve file right after it has deleted history, and
+ * once more before it deletes the next. Any further try means that it rewrites that file in vain. */
 static int rename_refuse(const char *from)
 {
 	say("the disk has no room to rename %s", from);
-	if (strncmp(from, "reserve.", 8) == 0 && ++world->judge.renames_failed > RENAMES_IN_VAIN)
+	if (strncmp(from, "reserve.", 8) == 0 && ++world->judge.renames_failed > 2)
 		fail("the server keeps rewriting %s, which it cannot rename", from);
 	return oops(ENOSPC);
-}
-
-/* Counts a file of the log that is deleted while renames fail. That frees nothing here, so the server must soon stop. */
-static void deletion_judge(const struct vfile *vfile)
-{
-	if (!world->faults.nameless || !world->judge.renames_failed || vfile->log_start == NONE)
-		return;
-	if (world->judge.deleted_in_vain >= DELETED_IN_VAIN)
-		fail("%s is deleted, although earlier deletions have not helped", vfile->name);
-	world->judge.deleted_in_vain += vfile_lines_len(vfile);
 }
 
 int __wrap_renameat(int from_dir, const char *from, int to_dir, const char *to)
@@ -455,7 +444,6 @@ int __wrap_unlinkat(int dir, const char *name, int flags)
 	if (!vfile)
 		return oops(ENOENT);
 	point("before it removes a file");
-	deletion_judge(vfile);
 	history_leaves(vfile);
 	vfile_name(vfile, "");
 	if (!vfile->durable_name[0])
