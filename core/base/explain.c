@@ -126,23 +126,13 @@ static bool is_joint(struct piece text, size_t at)
 	return false;
 }
 
-/* Writes how options are joined. Returns false unless `text` is several that are joined in another way. */
-static bool joints_explain(struct piece text, struct text *why)
+/* Returns true if `text` is several options that are joined with something other than a comma. */
+static bool has_joint(struct piece text)
 {
-	size_t start = 0;
-
-	for (size_t at = 1; at < text.len; at++) {
-		if (!is_joint(text, at))
-			continue;
-		if (start == 0)
-			text_put(why, "options are joined with commas; write ");
-		text_plain(why, text.at + start, at - start);
-		text_put(why, ",");
-		start = at + 1;
-	}
-	if (start > 0)
-		text_plain(why, text.at + start, text.len - start);
-	return start > 0;
+	for (size_t at = 1; at < text.len; at++)
+		if (is_joint(text, at))
+			return true;
+	return false;
 }
 
 /* Writes what is wrong with one option; `before` are those in front of it, which set the bits `set`. Returns false if
@@ -157,9 +147,9 @@ static bool option_explain(
 	for (size_t i = 0; i < OPTIONS && !option; i++)
 		if (piece_is(word, spec_options[i].word))
 			option = &spec_options[i];
-	if (joints_explain(text, why))
-		return true;
-	if (text.len == 0)
+	if (has_joint(text))
+		text_put(why, "options are joined with commas; only the first follows an @");
+	else if (text.len == 0)
 		text_put(why,
 			"an option is missing after an @ or a comma; add one, or leave that out");
 	else if (!option)

@@ -28,8 +28,11 @@ static const struct {
 		{"db@ttl=1,tyr", "unknown option tyr, the nearest is try; " OPTIONS},
 		{"db@patience=1", "unknown option patience; " OPTIONS},
 		{"db@", "an option is missing after an @ or a comma; add one, or leave that out"},
-		{"db@try@ttl=1m", "options are joined with commas; write try,ttl=1m"},
-		{"db@ttl=1m&try shared", "options are joined with commas; write ttl=1m,try,shared"},
+		{"db@try@ttl=1m", "options are joined with commas; only the first follows an @"},
+		{"db@shared,try@ttl=1m",
+			"options are joined with commas; only the first follows an @"},
+		{"db@ttl=1m&try shared",
+			"options are joined with commas; only the first follows an @"},
 		{"db@try@", "unknown option try@, the nearest is try; " OPTIONS},
 		{"db,try",
 			"'db,try' " NAMES

@@ -97,6 +97,15 @@ static bool has_size(const struct request *request, int64_t slots)
 	return (uint64_t)slots == (request->slots ? request->slots : 1);
 }
 
+/* Advises a request for several names, one of which is a pool with `slots` slots. Returns "" for a single name. */
+static const char *group_size_text(const struct request *request, int64_t slots)
+{
+	return str_if(strchr(request->names, '+') && slots > 1,
+		"a size applies to every name, so --slots %" PRId64 " would also admit %" PRId64
+		" holders to the other locks; to avoid that, take those first, and the pool with a second command",
+		slots, slots);
+}
+
 /* Explains that the request's number of slots differs from the declared one, in words that follow "NAME is". Returns ""
  * if the numbers agree, or none is declared. */
 static const char *size_text(const cJSON *declared, const struct request *request)
@@ -109,6 +118,8 @@ static const char *size_text(const cJSON *declared, const struct request *reques
 		return "";
 	if (request->shared)
 		todo = "leave out --shared";
+	else if (*group_size_text(request, slots))
+		todo = group_size_text(request, slots);
 	else if (request->slots > 1 || strchr(request->names, '+'))
 		todo = str("use --slots %" PRId64, slots);
 	return str("declared with %" PRId64 " slot%s%s, but you asked for %s; %s", slots,
@@ -122,12 +133,13 @@ static const char *mismatch_text(const struct lock_view *lock, const struct requ
 {
 	const cJSON *waiter = cJSON_GetArrayItem(cJSON_GetObjectItem(lock->json, "waiters"), 0);
 	const struct party first = lock->holder.json ? lock->holder : party_of(waiter);
+	const char *group = group_size_text(request, first.slots);
 
 	if (!first.json || has_size(request, first.slots))
 		return "";
 	if (first.slots > 1)
-		return str("in use with --slots %" PRId64 ", as set by %s; use the same value",
-			first.slots, claimant_text(&first));
+		return str("in use with --slots %" PRId64 ", as set by %s; %s", first.slots,
+			claimant_text(&first), *group ? group : "use the same value");
 	return str("in use without --slots, as set by %s; leave it out", claimant_text(&first));
 }
 

@@ -96,7 +96,7 @@ static bool is_granted(const cJSON *status, const struct request *request, pid_t
 	return list_has(status, "holders", waiter) && !list_has(status, "waiters", waiter);
 }
 
-/* Prints "NAME is `text`; waiting". If the user's own lease is in the way, it also says how to release or renew that. */
+/* Prints "NAME is `text`; waiting". If the user's own lease is in the way, it also says how to release, renew or use that. */
 static void notice_say(
 	const struct waiting *waiting, const cJSON *status, const char *text, const char *place)
 {
@@ -107,17 +107,20 @@ static void notice_say(
 	caller_find(&caller, waiting->mount, request->owner);
 	const cJSON *own = caller_lease(&caller, status);
 
-	if (!own || (!*request->owner && host_is_other(waiting->mount, own)))
+	if (!own || (!*request->owner && host_is_other(waiting->mount, own))) {
 		say("%s is %s; waiting%s", name, text, place);
-	else if (waiting->deed == DEED_LEASE && !request->reenter && *request->owner)
+		return;
+	}
+	if (waiting->deed == DEED_LEASE && !request->reenter && *request->owner)
 		say("%s is %s; waiting for the lease of your own label %s%s; to renew that one instead, add --reenter",
 			name, text, caller.owner, place);
 	else
-		say("%s is %s; waiting for your own lease%s%s; release it with: %s unlock %s%s",
-			name, text,
-			waiting->deed == DEED_HOLD && *request->owner ? " (see guard --under-lease)"
-								      : "",
-			place, advice_lokt(), name, str_opt(" --owner ", request->owner));
+		say("%s is %s; waiting for your own lease%s; release it with: %s unlock %s%s", name,
+			text, place, advice_lokt(), name, str_opt(" --owner ", request->owner));
+	/* guard refuses --under-lease together with these two flags. */
+	if (waiting->deed == DEED_HOLD && !request->every_ms && !request->latest)
+		say("to run under that lease instead, give guard these flags: --under-lease --close --owner %s",
+			json_text(own, "owner"));
 }
 
 /* Prints what keeps the waiter from getting the lock `name`, unless news_update() finds that the user needs no new notice.

@@ -259,6 +259,19 @@ static void old_host_write(const struct refusal *refusal, struct text *text)
 		text_put(text, "these options; upgrade it, or leave them out");
 }
 
+static void interruption_write(const struct refusal *refusal, struct text *text)
+{
+	text_put(text, "a signal ended the wait; ");
+	if (refusal->deed == DEED_LOCK)
+		text_put(text, "lock it again");
+	else if (refusal->dir == INODE_LOCKS)
+		text_put(text,
+			"opening this file waits for the lock, even with cat or flock -n; "
+			"open it again to wait, or give the option try to fail at once, as in locks/NAME@try");
+	else
+		text_put(text, "open it again");
+}
+
 static void reason_write(const struct refusal *refusal, struct text *text)
 {
 	switch (refusal->error) {
@@ -285,10 +298,7 @@ static void reason_write(const struct refusal *refusal, struct text *text)
 	case ESTALE: lost_write(refusal, text); break;
 	case EIO: log_write(refusal, text); break;
 	case ESHUTDOWN: text_put(text, "the mount is being stopped; mount it again"); break;
-	case EINTR:
-		text_printf(text, "a signal ended the wait; %s it again",
-			refusal->deed == DEED_LOCK ? "lock" : "open");
-		break;
+	case EINTR: interruption_write(refusal, text); break;
 	case ENOMEM: text_put(text, "the mount is out of memory; try again later"); break;
 	default: text_put(text, strerror(refusal->error));
 	}

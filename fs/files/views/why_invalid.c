@@ -45,6 +45,14 @@ static void write_explain(const struct refusal *refusal, struct text *text)
 			"to keep it longer, take a lease as in the mount's README");
 }
 
+/* Returns the advice for a request whose number of slots differs from a pool's. */
+static const char *size_advice(const struct refusal *refusal)
+{
+	if (refusal->obstacle.count > 1 && memchr(refusal->name, '+', strcspn(refusal->name, "@")))
+		return "a size applies to every name, so open the other locks first, and then the pool alone";
+	return "use the same value";
+}
+
 void why_invalid_write(const struct refusal *refusal, struct text *text)
 {
 	const struct obstacle *found = &refusal->obstacle;
@@ -75,11 +83,11 @@ void why_invalid_write(const struct refusal *refusal, struct text *text)
 	else if (strstr(refusal->name, "exit=") || strstr(refusal->name, "signal="))
 		text_put(text, "exit and signal are for rm alone; leave them out");
 	else if (found->kind == OBSTACLE_DECLARED)
-		text_printf(text, "%s is declared with slots=%u; use the same value", found->name,
-			found->count);
+		text_printf(text, "%s is declared with slots=%u; %s", found->name, found->count,
+			size_advice(refusal));
 	else if (found->kind == OBSTACLE_SLOTS && found->count > 1)
-		text_printf(text, "%s is in use with slots=%u, as set by %s; use the same value",
-			found->name, found->count, found->owner);
+		text_printf(text, "%s is in use with slots=%u, as set by %s; %s", found->name,
+			found->count, found->owner, size_advice(refusal));
 	else if (found->kind == OBSTACLE_SLOTS)
 		text_printf(text, "%s is in use without slots, as set by %s; leave slots out",
 			found->name, found->owner);

@@ -160,6 +160,9 @@ check "a lease of one's own" "$LOKT" lock x
 guard=$!
 wait_until 10 grep -q "; waiting for your own lease; release it with: lokt unlock x" "$T/said" ||
 	fail "it does not say whose lease that is: $(<"$T/said")"
+wait_until 10 grep -q "give guard these flags: " "$T/said" || fail "it does not say how to use the lease: $(<"$T/said")"
+# shellcheck disable=SC2046 # the advice is words
+check "the flags that it advises" "$LOKT" guard x --try $(sed -n 's/.*give guard these flags: //p' "$T/said") -- true
 check "given back" "$LOKT" unlock x
 wait $guard
 same "then it runs" 0 $?

@@ -55,6 +55,12 @@ check "a job that has never run has no watch" grep -q "if the job has run" undon
 echo "@reboot $LOKT mount $M" | lokt cron --undo >/dev/null 2>said
 same "the note about the entry of lokt mount --boot" \
 	"lokt: line 1 is unchanged: it starts the mount at boot; remove it by hand if you no longer need Lokt" "$(<said)"
+echo "@reboot '/opt/my tools/lokt' mount /mnt/lokt >/dev/null 2>&1" | lokt cron --undo >/dev/null 2>said
+told "remove it by hand"
+for line in 'lokt mount && /srv/worker' 'lokt mount; lokt guard w -- /srv/worker' '/srv/worker & loktfs /mnt/lokt'; do
+	echo "@reboot $line" | lokt cron --undo >/dev/null 2>said
+	told "edit it by hand"
+done
 becomes '@hourly restic backup /home >>~/b.log 2>&1' "@hourly guard restic-backup 3h -c 'restic backup /home' >>~/b.log 2>&1"
 becomes '@weekly cd a && job 2>>log' "@weekly guard job 8d -c 'cd a && job 2>>log'"
 becomes '@monthly job 2>>/dev/null' "@monthly guard job 32d -c 'job 2>>/dev/null'"

@@ -50,8 +50,19 @@ told 'to release it, close the file' 'exec 9>locks/r; echo unlock >&9'
 told 'remove leases/s, with the @owner= that took it' 'echo 1h >leases/s@owner=me; rm locks/s'
 check "the advice to give the owner" rm "$M/leases/s@owner=me"
 
+# A wait that the user did not expect, and has interrupted.
+hold busy waited
+told 'opening this file waits for the lock, * as in locks/NAME@try' 'timeout --foreground -s INT 0.5 flock -n locks/waited true'
+refute "the advice to try" timeout 30 flock -n "$L/waited@try" true
+let_go "$busy"
+
+# A pool in a lock group.
+hold pooled rig@slots=3
+told 'a size applies to every name' ': >locks/rig+psu@try'
+let_go "$pooled"
+
 # What joins names and options.
-told 'options are joined with commas; write try,ttl=1m' ': >locks/t@try@ttl=1m'
+told 'options are joined with commas; only the first follows an @' ': >locks/t@shared,try@ttl=1m'
 told 'options follow an @' ': >locks/t,try'
 check "the advice to use a comma" bash -c ": >'$L/t@try,ttl=1m'"
 told 'give each name its own file' 'echo 1h >freezes/t+u'
