@@ -22,10 +22,14 @@
 #define ADVICE_MTAB "run as root: ln -s ../proc/self/mounts " MTAB
 
 /* Advice for when AppArmor confines fusermount3. The folders are those that profiles/apparmor.d/fusermount3 in AppArmor's
- * source allows. Ubuntu has that profile since 25.04. */
-#define ADVICE_PROFILE                                                                             \
-	"mount below your home, /mnt, /media, /tmp or /run/user/UID, or allow the folder in "      \
+ * source allows. It knows a home only below /home, and so not Jenkins's. Ubuntu has that profile since 25.04. */
+#define ADVICE_PROFILE                                                                                                   \
+	"mount below /home/USER, /mnt, /media, /tmp or /run/user/UID, or allow both mount and umount for the folder in " \
 	"/etc/apparmor.d/local/fusermount3"
+
+/* Explains EACCES from a mount whose options admit the caller. */
+#define ADVICE_SECURITY_MODULE                                                                     \
+	"the mount's options admit you, so the likely cause is SELinux or AppArmor; see lokt-problems(7)"
 
 /* Names the section that says how to keep programs from locking below the mount. */
 #define ADVICE_LOCK_FILES "see \"A program's own lock file\" in lokt-guide(7)"

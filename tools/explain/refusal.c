@@ -23,6 +23,7 @@
 #include "base/output.h"
 #include "client/mount/request.h"
 #include "client/setup/remount.h"
+#include "core/base/mount_advice.h"
 #include "base/spelling.h"
 
 #define DENIALS_MERGED_MS 1000 /* the log has one line for equal denials within this time */
@@ -291,8 +292,11 @@ static int permission_say(const struct mount *mount, enum deed deed, const char 
 	if (barred && stranger_say(mount, names))
 		return CODE_NOT_YOURS;
 	const char *reason = barred ? mount_reason(mount, names) : "";
+	const bool forbidden =
+		err == EACCES && !*reason && !*mount_reason(mount, "") && mount_is_forbidden(mount);
 
-	say("%s: not yours: %s", names, *reason ? reason : strerror(err));
+	say("%s: not yours: %s%s", names, *reason ? reason : strerror(err),
+		str_if(forbidden, "; " ADVICE_SECURITY_MODULE));
 	return CODE_NOT_YOURS;
 }
 

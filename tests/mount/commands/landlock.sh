@@ -38,6 +38,14 @@ done
 "${sandbox[@]}" "$LOKT" doctor 2>&1 | cat >said
 told "mount outside this sandbox"
 
+# A security module that forbids all use of the mount is named, and no option of the mount is blamed.
+for line in "guard job -- true" "status" "doctor"; do
+	# shellcheck disable=SC2086 # words
+	python3 sandbox.py confined "$M" "$LOKT" $line 2>&1 | cat >said
+	told "the likely cause is SELinux or AppArmor"
+	refute "$line blames allow_other" grep -E 'with(out)? -o allow_other' said
+done
+
 is_root || exit 0
 others_ready
 code 0 declare prod --user root --group none

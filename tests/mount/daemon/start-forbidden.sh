@@ -61,7 +61,7 @@ covered "$T/plain" "$helper" forbidden 'setuid root' as_user
 
 # A test loads no profile into the kernel. This script answers as fusermount3 does under Ubuntu's.
 printf '#!/bin/sh\necho "fusermount3: mount failed: Permission denied" >&2\nexit 1\n' | install /dev/stdin "$T/confined"
-covered "$T/confined" "$helper" starts /etc/apparmor.d/local/fusermount3 as_user
+covered "$T/confined" "$helper" starts "both mount and umount for the folder in /etc/apparmor.d/local/fusermount3" as_user
 
 # The mosaic shows only the last line of loktfs, so that line has the reason.
 mkdir -m 755 "$T/foreign"

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,6 +19,7 @@
 #include "core/base/ioctls.h"
 #include "client/proc/keeper.h"
 #include "client/setup/mounts.h"
+#include "core/base/mount_advice.h"
 #include "base/output.h"
 #include "client/setup/own_point.h"
 #include "client/setup/remount.h"
@@ -111,6 +113,14 @@ void mount_blindness_say(const struct mount *mount)
 			mount->root);
 }
 
+bool mount_is_forbidden(const struct mount *mount)
+{
+	char parent[PATH_MAX];
+
+	snprintf(parent, sizeof(parent), "%s", mount->root);
+	return mounts_is_open(mount->root) && access(dirname(parent), X_OK) == 0;
+}
+
 void mount_failure_say(const struct mount *mount, int err)
 {
 	char text[REMOUNT_TEXT];
@@ -125,6 +135,8 @@ void mount_failure_say(const struct mount *mount, int err)
 		    "restart it with: %s --upgrade %s; or unmount it with: %s -uz %s",
 			mount->root, remount_program(mount->root), text, fusermount_find().command,
 			text);
+	} else if (err == EACCES && mount_is_forbidden(mount)) {
+		say("permission denied: %s; " ADVICE_SECURITY_MODULE, mount->root);
 	} else if (err == EACCES && mounts_in_container()) {
 		say("permission denied: %s was mounted without -o allow_other, so only its owner can use it, or you may not enter a parent directory; run this container as the mount's owner "
 		    "(rootless Podman: --userns=keep-id, and no -u)",

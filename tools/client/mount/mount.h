@@ -80,6 +80,10 @@ char *mount_summary(const struct mount *mount);
 /* Returns that text as an object, which the caller deletes. NULL with errno set. */
 cJSON *mount_summary_read(const struct mount *mount);
 
+/* Call it after an EACCES that the daemon has not explained. Returns true if a security module is the likely cause, because the
+ * mount's options admit the caller, and the caller may enter the directory above it. */
+bool mount_is_forbidden(const struct mount *mount);
+
 /* Prints the status as the mount has it. Returns 0 or an errno. */
 int mount_status_copy(const struct mount *mount, const char *name);
 
