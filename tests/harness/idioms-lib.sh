@@ -25,17 +25,20 @@ idiom_add() {
 }
 
 # lib_statements ORIGIN: adds each statement of its input that takes a lock. The recipe of a lease lasts until its rm, or
-# until the line ``` that ends its block.
+# until the line ``` that ends its block. A block that begins with #! is one script, which runs in a subshell.
 lib_statements() {
 	local line text=
 	while IFS= read -r line; do
-		if [ "$line" != '```' ]; then
+		if [ "$line" = '#!/bin/sh' ]; then
+			while IFS= read -r line && [ "$line" != '```' ]; do text+=$line$'\n'; done
+			text="("$'\n'"$text)"
+		elif [ "$line" != '```' ]; then
 			[[ ! $line =~ ^\ *(#|$) ]] || continue
 			text+=${text:+$'\n'}$line
 			[[ $text != *leases/* || $text = *'rm '* ]] && bash -n <<<"$text" 2>/dev/null || continue
 		fi
-		# The guide's question of who leads starts no job; cluster-taught-checks.sh runs it.
-		[[ ! $text =~ $lib_acquires || $text = 'lokt exists scheduler || exit' ]] || idiom_add "$1" "$text"
+		# Two recipes take no lock of Lokt's: the question of who leads, and the job that frees a full disk.
+		[[ ! $text =~ $lib_acquires || $text =~ exists\ scheduler|/run/free-disk ]] || idiom_add "$1" "$text"
 		text=
 	done
 }

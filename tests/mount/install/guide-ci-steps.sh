@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: once
-# Follows the guide's lock across CI steps, with its short lease. The lease lasts as long as the work, even after a cancel,
-# and expires after a crash. A pipeline whose lease has expired runs no further step.
+# Follows the guide's lock across CI steps, as GitHub runs it. The lease lasts as long as the work, even after a step's
+# timeout, and expires after a crash. A pipeline whose lease has expired runs no further step.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 lokt_start
@@ -9,18 +9,21 @@ mkdir bin
 ln -s "$LOKT" bin/lokt
 export LOKT_MOUNT=$M PATH=$T/bin:$PATH
 printf '#!/bin/sh\necho "$BUILD_ID" >>ran\nwhile [ -e "gate.$BUILD_ID" ]; do sleep 0.05; done\n' | install /dev/stdin deploy.sh
+cp deploy.sh test.sh
 
-"$MANUAL" text "$lib_tree/tools/docs/README.md" 'A lock across CI steps' >section
-check "the guide shortens the lease" grep -q 'shorten 30m to 2m' section
-check "the guide skips the last step after a cancel" grep -q 'Skip the last step after a cancel' section
-grep '^lokt lock staging' section | sed 's/ 30m / 2m /' >first
+"$MANUAL" block README runs-on >pipeline || fail "the guide has no pipeline"
+refute "a step runs after a failure" grep -w if: pipeline
+mapfile -t steps < <(sed -n 's/^ *- run: //p' pipeline)
+same "the steps" 4 ${#steps[@]}
+echo "${steps[0]}" >first
 sed 's/ 2m / 5s /' first >first-brief # for the lease whose expiry the test awaits
-"$MANUAL" text "$lib_tree/tools/docs/README.md" 'Using guard inside a step' | grep -E '^lokt (renew|guard) staging' >middle
-grep '^lokt unlock staging' section >last
+echo "${steps[1]}" >middle
+echo "${steps[2]/20m/1s}" >hanging
+echo "${steps[3]}" >last
 
 # step PIPELINE FILE: runs one step as a runner does, in a strict shell of its own.
 step() {
-	BUILD_ID=$1 sh -eu "$2"
+	BUILD_ID=$1 LOKT_OWNER=ci-$1 bash -e "$2"
 }
 
 # So many renewals take the guard longer than one TTL.
@@ -28,10 +31,10 @@ is_renewed() {
 	(($(status staging .holder.renewals) > 5))
 }
 
-# The runner cancels the first pipeline by killing the step's shell, and the work continues.
+# At a timeout the runner kills the step's shell, and the work continues.
 touch gate.1
 check "the first step" step 1 first-brief
-BUILD_ID=1 setsid sh -eu middle &
+BUILD_ID=1 LOKT_OWNER=ci-1 setsid bash -ec "$(<middle); exit" &
 runner=$!
 wait_until 10 test -s ran || fail "the work does not start"
 step 2 first &
@@ -46,9 +49,21 @@ wait_until 30 lib_dead $second || fail "the lease outlasts the crash"
 wait $second || fail "the second pipeline does not get the lock"
 refute "a step after the lease has expired" step 1 middle
 check "a step of the second pipeline" step 2 middle
-RESULT=0 check "its last step" step 2 last
+check "its last step" step 2 last
 check "the lock is free" state_is staging free
 
 # The renew line stops a late step even if the lock is free.
 refute "a late step on a free lock" step 1 middle
 same "the work that has run" "1 2" "$(xargs <ran)"
+
+# Work that hangs is killed, and its lease then expires without a last step.
+touch gate.3
+check "the third pipeline" step 3 first-brief
+step 3 hanging 2>/dev/null
+same "the exit code of a step that hangs" 124 $?
+check "the next pipeline" step 4 first
+
+# Without its label, a step runs no work.
+: >ran
+refute "a step without LOKT_OWNER" bash -e middle
+same "its work" "" "$(<ran)"

@@ -7,12 +7,12 @@
 others_ready
 cp "$LOKT" "$T/bin/lokt"
 lokt_start allow_other
-export LOKT_MOUNT=$M PATH=$T/bin:$PATH BUILD_ID=7
+export LOKT_MOUNT=$M PATH=$T/bin:$PATH
 install -m 666 /dev/null ran
 for file in db.gz sales.{csv,log}; do install -m 666 /dev/null "$file"; done
 mkfifo -m 666 gate
 # The jobs, and never the real systemctl.
-for job in {deploy,hotfix,migrate,search,rebuild,backup,mirror,dump,photos,rotate,invoices,export,upload,copy,scrub}.sh \
+for job in {deploy,test,hotfix,migrate,search,rebuild,backup,mirror,dump,photos,rotate,invoices,export,upload,copy,scrub}.sh \
 	{queue,import,fetch,send,cleanup}.sh indexer scheduler bin/systemctl; do
 	printf '#!/bin/sh\nbasename "$0" .sh >>ran\n' | install /dev/stdin "$job"
 done
@@ -105,16 +105,26 @@ same "who is rebooting" "[$bob]" "$(status reboot '[.holders[].uid]' -c)"
 gives 0 "$ada" "lokt lock staging 2h"
 gives 2 "$bob" "lokt guard staging --try"
 told "payment tests"
-waits 1 "$bob" "$(recipe 'lokt lock staging 30m --owner "ci')"
+mapfile -t steps < <(sed -n 's/^ *- run: /export LOKT_OWNER=ci-7; /p' "$lib_tree/tools/docs/README.md")
+waits 1 "$bob" "${steps[0]}"
 check "the tester is done" as "$ada" lokt unlock staging
 wait
-gives 4 "$ada" "lokt renew staging"
-gives 4 "$ada" 'lokt unlock staging --owner "ci'
-waits 1 "$ada" "$(recipe 'lokt guard staging --owner')"
-gives 0 "$bob" 'lokt guard staging --owner'
+for step in 1 3; do
+	as "$ada" sh -c "${steps[step]}" 2>said
+	same "the exit code of another user's ${steps[step]}" 4 $?
+done
+waits 1 "$ada" "${steps[1]/lokt renew staging &&/}"
+check "the pipeline's step" as "$bob" sh -c "${steps[1]}"
 check "the other user's step still waits" waiters_are 1
-gives 0 "$bob" 'lokt unlock staging --owner "ci'
+check "the pipeline's last step" as "$bob" sh -c "${steps[3]}"
 ran_is "the pipeline" "deploy deploy"
+
+# ---- a pool and a lock with one holder ----
+hold holder psu
+waits 1 "$bob" "$(recipe 'lokt guard psu')"
+check "the waiter takes no slot of the pool" state_is rig free
+let_go "$holder"
+ran_is "the nested guards" test
 
 # ---- --latest supersedes no other user's deploy, and a group waits for each name ----
 hold holder deploy

@@ -3,7 +3,7 @@
 # Every block of the guide runs as it stands and prints what the guide shows, for an ordinary user and for root.
 # harness/transcript.py has the rules. readme.sh and root-install.sh run tools/install and lokt cron, and first-day.sh the timer.
 # guide-lock-files.sh protects and clears the mount point, guide-ssh.sh runs the line for ssh, and whenever.sh the Ruby.
-# cluster-month.sh runs the rolling reboots, and cluster-taught-checks.sh the script that asks who leads.
+# guide-ci-steps.sh runs the pipeline. cluster-month.sh runs the rolling reboots, and cluster-taught-checks.sh the script that asks who leads.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
@@ -11,14 +11,10 @@ need python3 flock hostname
 # lokt-jobs(7) and lokt-cron(7) are typed at the place where the guide refers to them.
 guide=$T/guide.md
 cat "$lib_tree"/tools/docs/lokt-{jobs,cron}.7.md >"$T/inserted.md"
-# The step that uses guard belongs between a pipeline's first and last step, so it gets a lease around it.
-printf '\n```sh\nlokt %s --owner "ci-$BUILD_ID"\n```\n' 'lock staging 30m' >"$T/first.md"
-printf '\n```sh\nlokt %s --owner "ci-$BUILD_ID"\n```\n' 'unlock staging' >"$T/last.md"
-sed -e "/^## A watched cron job/r $T/inserted.md" -e "/^### Using guard inside a step/r $T/first.md" \
-	-e "/^### Freeing the lock sooner/r $T/last.md" "$lib_tree/tools/docs/README.md" >"$guide"
+sed "/^## A watched cron job/r $T/inserted.md" "$lib_tree/tools/docs/README.md" >"$guide"
 # A job in the background is a stand-in, so that no check depends on the time. boot.sh tests --boot.
 # The crontab's line runs too, so the board has one more run of the backup.
-rules=(--skip '^ssh |^job_type |tools/install|systemctl --user|lokt-reboot|examples/reboots|exists scheduler|here\b|crontab -l|/etc/cron.d|d=DIR|chattr|rm -rf' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
+rules=(--skip '^ssh |^job_type |tools/install|systemctl --user|lokt-reboot|examples/reboots|runs-on|exists scheduler|here\b|crontab -l|/etc/cron.d|d=DIR|chattr|rm -rf' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
 	--replace ' --boot(\n.*)\nIt comes back.*' '\1' --replace '(backup +ok +)\.' '\1..')
 # The guide shows a terminal, where `declare` leaves out the columns that are empty.
 rules+=(--replace '(--group web\n.*FREEZE)\n(.*)' '\1 SLOTS OVERDUE\n\2 - -' --replace '(SLOTS)\n(.*)' '\1 OVERDUE\n\2 -')
@@ -34,9 +30,9 @@ follow() {
 	: >"$home/rows.csv"
 	chown -R "$1" "$home"
 	count=$(env -C "$home" -u XDG_STATE_HOME -u LOKT_OWNER -u LOKT_AGENT_ID HOME="$home" PATH="$home/.local/bin:$PATH" \
-		TMPDIR="$T" PYTHONUTF8=1 BRANCH=feature/login BUILD_ID=7 python3 "$lib_tree/tests/harness/transcript.py" "$guide" "${rules[@]}" \
+		TMPDIR="$T" PYTHONUTF8=1 BRANCH=feature/login python3 "$lib_tree/tests/harness/transcript.py" "$guide" "${rules[@]}" \
 		"${@:2}") || fail "the guide is wrong for $1"
-	same "the commands in the guide" 108 "$count"
+	same "the commands in the guide" 103 "$count"
 }
 
 # The sentences name flags too.

@@ -29,7 +29,7 @@ idiom_add examples/agents.sh "\$sh \$examples/agents.sh ada take main.c || exit"
 # lokt(5) shows a lease with options as a change to its script.
 options=$("$MANUAL" block lokt.5 'true >$my') || fail "lokt(5) has no lease with options"
 lease=$("$MANUAL" block lokt.5 'echo 10m >$my') || fail "lokt(5) has no script with a lease"
-idiom_add tools/docs/lokt.5.md "${lease/'echo 10m >$my'/$options}"
+idiom_add tools/docs/lokt.5.md "($(sed 1d <<<"${lease/'echo 10m >$my'/$options}"))"
 
 # Only the README and lokt(5) show a lease without a label, and in no recipe for a job.
 same "leases without a label" $'README.md\ntools/docs/lokt.5.md' \
@@ -60,7 +60,7 @@ chmod +x bin/*
 ln -s m/{locks,leases,freezes,run} .
 ln -s m a
 touch {more,rows}.csv
-export PATH=$T/bin:$PATH LOKT_MOUNT=$M mount=$M examples=$lib_tree/examples host=web BUILD_ID=1 BRANCH=feature/login
+export PATH=$T/bin:$PATH LOKT_MOUNT=$M mount=$M examples=$lib_tree/examples host=web BRANCH=feature/login
 
 # shell_run SHELL TEXT: runs the text with -c, where a shell may replace itself by its last command. But `exec 9>` is
 # taught only for script files, and `set -eu` begins one.
@@ -297,7 +297,7 @@ same "the idioms of each file" "$(
 		1 examples/cron.sh
 		3 examples/deploy.sh
 		3 fs/files/views/readme.txt
-		26 tools/docs/README.md
+		23 tools/docs/README.md
 		3 tools/docs/lokt-cluster.7.md
 		6 tools/docs/lokt-cron.7.md
 		1 tools/docs/lokt-guard.7.md
@@ -306,16 +306,9 @@ same "the idioms of each file" "$(
 		20 tools/docs/lokt.5.md
 	END
 )" "$(printf '%s\n' "${origins[@]}" | sort | uniq -c | sed 's/^ *//')"
-same "those that take something, and those with files alone" "81 30" "${#takers[@]} $alone"
+same "those that take something, and those with files alone" "80 30" "${#takers[@]} $alone"
 
 # ---- refusals, and the end of the mount ----
-
-# Without BUILD_ID, all pipelines would have one label.
-mapfile -t pipelines < <(for i in "${!idioms[@]}"; do [[ ${idioms[i]} != *BUILD_ID* ]] || echo "$i"; done)
-same "idioms with BUILD_ID" 4 ${#pipelines[@]}
-BUILD_ID='' launch "${pipelines[@]}"
-stop "without BUILD_ID"
-rm -f "$M"/freezes/*
 
 # Everything is taken. Some are refused, and the others wait until the daemon stops.
 while read -r name; do

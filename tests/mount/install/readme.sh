@@ -118,7 +118,7 @@ for shell in 'bash --norc' 'zsh -f'; do
 	for block in blocks/*; do
 		[ "$block" = "$installing" ] || follow "$block"
 	done
-	same "the pasted blocks" 10 $pasted
+	same "the pasted blocks" 11 $pasted
 	check "the mosaic has used the mount" as_user grep -q '"name":"mosaic"' /mnt/lokt/audit.jsonl
 	works wait
 	quoted 'lokt unmount' '/mnt/lokt is unmounted'
