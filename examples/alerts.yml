@@ -52,7 +52,7 @@ groups:
         expr: lokt_log_disk_full == 1
         labels: {severity: warning}
         annotations:
-          summary: The state directory's disk is full, and history is given up; free some space.
+          summary: The state directory's disk is full, so history may be given up or locks may stop; free some space.
 
       - alert: LoktSessionLost
         expr: increase(lokt_cluster_sessions_lost_total[10m]) > 0

@@ -122,8 +122,8 @@ uint64_t note_tokens(int dir)
 	return tokens_said(&line);
 }
 
-/* It writes a higher number than it must, because a full disk may refuse a later write even to this short file. Btrfs does, and
- * so does an XFS on which the file shares its block with a copy. The earlier number is then high enough. */
+/* The file is kept ahead of `mark`, because a full disk may refuse a later write even to this short file. Btrfs does, and so does
+ * an XFS on which the file shares its block with a copy. The number that is there is then still high enough. */
 int note_tokens_raise(int dir, uint64_t mark)
 {
 	const uint64_t before = note_tokens(dir), ahead = mark + TOKENS_AHEAD;

@@ -351,7 +351,7 @@ static void act_disk(void)
 
 	if (faults->full || faults->sync_bad) {
 		*faults = (struct disk_faults){
-			.filled = faults->filled, .nameless = faults->nameless};
+			.filled = faults->filled, .no_renames = faults->no_renames};
 		say("the disk is well again");
 	} else if (below(3) == 0) {
 		faults->short_writes = 3;

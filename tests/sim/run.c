@@ -109,7 +109,7 @@ static bool go_on(enum end how, int code)
 {
 	while (!world->failure[0]) {
 		/* A power failure may damage the whole newest file, and it takes a rename to quarantine that. */
-		const bool stuck = world->faults.nameless && world->judge.power_lost;
+		const bool stuck = world->faults.no_renames && world->judge.power_lost;
 
 		if (how == END_EXIT && code != 0 &&
 			(world->faults.full || world->faults.sync_bad || stuck)) {

@@ -14,7 +14,7 @@
 #include "story.h"
 
 #define FILL_STEP 3
-#define NAMELESS_STEP 80
+#define NO_RENAMES_STEP 80
 #define BOOT_WALL 1790000000000000000LL /* in 2026 */
 
 void time_pass(uint64_t ns)
@@ -110,8 +110,8 @@ void schedule_step(void)
 		world->faults.filled = true;
 		say("another program fills the disk");
 	}
-	if (i == NAMELESS_STEP && renames_fail()) {
-		world->faults.filled = world->faults.nameless = true;
+	if (i == NO_RENAMES_STEP && renames_fail()) {
+		world->faults.filled = world->faults.no_renames = true;
 		say("another program fills the disk, which then refuses each rename");
 	}
 	if (i >= world->steps)

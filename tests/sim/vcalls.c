@@ -370,7 +370,7 @@ int __wrap_renameat(int from_dir, const char *from, int to_dir, const char *to)
 
 	if (!vfile)
 		return oops(ENOENT);
-	if (world->faults.nameless)
+	if (world->faults.no_renames)
 		return rename_refuse(from);
 	point("before a rename");
 	history_leaves(vfile);
@@ -390,7 +390,7 @@ int __wrap_renameat2(int from_dir, const char *from, int to_dir, const char *to,
 	char room[TEXT];
 
 	if (flags & RENAME_EXCHANGE) /* the virtual disk lacks the files with long names */
-		return oops(world->faults.nameless ? ENOSPC : ENOENT);
+		return oops(world->faults.no_renames ? ENOSPC : ENOENT);
 	if ((flags & RENAME_NOREPLACE) && vfile_find(name_in(to_dir, to, room)))
 		return oops(EEXIST);
 	return __wrap_renameat(from_dir, from, to_dir, to);

@@ -152,7 +152,7 @@ bool vdisk_is_outgrown(void)
 	const bool used = !aside || aside->len < ASIDE_ROOM;
 
 	return world->faults.filled &&
-		(large || used || world->judge.reserve_failed || world->faults.nameless);
+		(large || used || world->judge.reserve_failed || world->faults.no_renames);
 }
 
 /* Some of what was appended since the last sync. */

@@ -20,7 +20,7 @@
 #define MARGIN_LEAST (2 << 10)
 #define FREE_MOST (16 << 20)   /* the most free space that the log leaves to others */
 #define TELL_NS 60000000000ULL /* between two warnings */
-/* How much history may be deleted in vain to make room for a rename, in margins. That is more than XFS needs for one. */
+/* The limit on reserve::spent, in margins. That is more than XFS needs for a rename. */
 #define SPENT_MARGINS 8
 
 static uint64_t least(uint64_t a, uint64_t b)
@@ -125,8 +125,8 @@ static bool runway_enter(struct disk *disk)
 	disk->reserve.on_runway = true;
 	message(LOG_WARNING,
 		"the disk of %s is full or nearly full: "
-		"the log uses its reserve, and no locks may be granted once its last %" PRIu64
-		"K are used up; free at least %dM",
+		"the log has %" PRIu64
+		"K of its reserve left, and locks may stop; free at least %dM",
 		disk->path, (end - disk_last(disk)->size) >> 10, RUNWAY_FREE >> 20);
 	return true;
 }
@@ -257,15 +257,25 @@ bool reserve_adopt(struct disk *disk, const struct segment *segment)
 	return false;
 }
 
+/* Returns true if one of the files before the last was reused on a full disk, and so can be overwritten again. */
+static bool has_reused_file(const struct disk *disk)
+{
+	for (size_t i = 0; i + 1 < disk->count; i++)
+		if (disk->segments[i].length)
+			return true;
+	return false;
+}
+
 /* Turns the log's oldest file into a reserve file of `need` bytes. If that file is of no use, deletes it, unless the
- * log has only two files: the older one may be long enough once the state has shrunk. Returns 0 or an errno. */
+ * log has only two files: the older one may be long enough once the state has shrunk. If history has been given up
+ * in vain already, as under a snapshot, it gives up more only to reach a file that can be overwritten. Returns 0 or an errno. */
 static int history_take(struct disk *disk, uint64_t need)
 {
 	char name[SEGMENT_NAME];
 	uint64_t length;
 	int fd;
 
-	if (disk->count < 2)
+	if (disk->count < 2 || (has_spent_enough(disk) && !has_reused_file(disk)))
 		return ENOSPC;
 	segment_name(disk->segments[0].start, name);
 	if ((fd = reserve_candidate_open(disk, name, false, need, &length)) < 0)
@@ -300,21 +310,24 @@ static int file_overwrite(int fd, const char *data, size_t len, uint64_t length)
 	return err == 0 && fsync(fd) != 0 ? errno : err;
 }
 
-/* On XFS and Btrfs it tries one file after another. There a file needs free blocks only if it shares them with a copy, or has no
- * mark, so a newer one may do. Other copy-on-write file systems need them for every file, and get time to free some. */
+/* A file needs free blocks to be overwritten if it shares them with a copy, or if its file system copies on write. Such a file
+ * is deleted, and the next one is tried, as far as history_take() allows. */
 int reserve_reuse(
 	struct disk *disk, const char *data, size_t len, const char **name, uint64_t *length)
 {
 	const uint64_t need = len + disk->reserve.margin * 3 / 2;
-	size_t tries = disk->reserve.volume == VOLUME_OTHER ? 1 : disk->count + 2;
+	size_t tries = disk->count + RESERVE_FILES;
 	int fd, err;
 
 	disk->reserve.each = 0;
 	do {
+		const uint64_t dropped = disk->reserve.dropped;
+
 		if ((fd = reserve_open(disk, need, name, length)) < 0)
 			return -1;
 		if ((err = file_overwrite(fd, data, len, *length)) == 0)
 			return fd;
+		disk->reserve.spent += disk->reserve.dropped - dropped;
 		if (no_space(err))
 			unlinkat(disk->dir, *name, 0);
 		file_close(&fd);

@@ -51,7 +51,8 @@ struct reserve {
 	uint64_t reused; /* number of files that this server has overwritten to continue the log */
 	/* Time of the last warning about a full disk, on CLOCK_MONOTONIC; 0 if there was none. */
 	uint64_t told_ns;
-	/* Bytes of old log lines that were deleted to make room for a rename, since the log last began a file. */
+	/* Bytes of old log lines that were given up in vain since the log last began a file, because a rename or an overwrite
+	 * still found no room. */
 	uint64_t spent;
 	enum volume_kind volume; /* of the state directory */
 	/* Btrfs copies the log's newest file on write, because an older release or a restore has made it. */

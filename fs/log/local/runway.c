@@ -22,8 +22,8 @@ void runway_allocate(const struct disk *disk, int fd, uint64_t from)
 		fallocate(fd, FALLOC_FL_KEEP_SIZE, (off_t)from, RUNWAY_BYTES);
 }
 
-/* It asks the file system, because an earlier server may have allocated the runway. The answer includes a few blocks of the
- * file's metadata, which the margin makes up for. */
+/* The end comes from the file's allocated size, because an earlier server may have made the runway. That size includes a
+ * few blocks of the file's metadata, which the margin makes up for. */
 uint64_t runway_end(const struct disk *disk)
 {
 	const struct segment *last = disk_last(disk);

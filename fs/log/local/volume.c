@@ -34,12 +34,11 @@ enum volume_kind volume_kind_of(int dir)
 
 	if (fstatfs(dir, &fs) != 0)
 		return VOLUME_OTHER;
-	/* On a 32-bit machine f_type is signed, and Btrfs's number is negative. */
-	switch ((uint32_t)fs.f_type) {
-	case BTRFS_SUPER_MAGIC: return VOLUME_BTRFS;
-	case XFS_SUPER_MAGIC: return has_parent_pointers(dir) ? VOLUME_XFS_PARENT : VOLUME_XFS;
-	default: return VOLUME_OTHER;
-	}
+	if ((uint32_t)fs.f_type == BTRFS_SUPER_MAGIC) /* which is negative in a 32-bit f_type */
+		return VOLUME_BTRFS;
+	if (fs.f_type == XFS_SUPER_MAGIC && has_parent_pointers(dir))
+		return VOLUME_XFS_PARENT;
+	return VOLUME_OTHER;
 }
 
 bool volume_copies_on_write(int fd)

@@ -7,7 +7,6 @@
 
 enum volume_kind {
 	VOLUME_OTHER,
-	VOLUME_XFS,
 	VOLUME_XFS_PARENT, /* an XFS with parent pointers */
 	VOLUME_BTRFS,
 };

@@ -5,7 +5,7 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/brim-lib.sh" || exit 1
 
-need chattr lsattr
+need btrfs chattr lsattr
 old=$(brim_release) || exit
 
 # unmarked FILE…: prints those that Btrfs copies on write.
@@ -51,5 +51,21 @@ same "the backup" "$before" "$(cksum "$T"/fs/backup/*)"
 same "its files without a mark" 3 "$(unmarked "$T"/fs/backup/* | wc -l)"
 brim_fill
 brim_writer_start
-same "grants after the upgrade" 8000 "$(brim_grants 8000 0)"
+same "grants after the upgrade" 20000 "$(brim_grants 20000 0)"
+lokt_stop
+
+# ---- with a snapshot no file can be overwritten, so deleting the history would not help ----
+brim_make btrfs
+lokt_start
+same "grants for a history" 20000 "$(brim_grants 20000 0)"
+check "the snapshot" btrfs subvolume snapshot "$T/fs" "$T/fs/snapshot"
+brim_fill
+brim_writer_start
+brim_grants 2000 8 >/dev/null
+within "the history that is lost" 0 $((5 << 20)) "$(brim_metric dropped_bytes_total)"
+check "a /run of the test's own" mount -t tmpfs none /run
+printf '#!/bin/sh\nrm "%s"/fs/ballast.*\n' "$T" | install /dev/stdin free-disk.sh
+brim_writer_stop
+check "the manual's job that frees the disk" sh -c "$("$MANUAL" block loktfs.8 free-disk | sed "s,^[^f]*,,; s,/srv,$T,")"
+same "grants with room again" 10 "$(brim_grants 10 100)"
 lokt_stop

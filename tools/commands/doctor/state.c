@@ -82,7 +82,7 @@ static void bytes_check(struct doctor *doctor, unsigned long long free_bytes)
 	else if (free_bytes < SPACE_LOW)
 		doctor_add(doctor, LEVEL_WARN, "space",
 			"free some space: on a full disk the log gives up its oldest history, and "
-			"writes to files fail",
+			"writes to files fail; on some file systems locks stop too",
 			"%llu MiB are free for the log", free_bytes / MIB);
 	else if (room < wanted + SPACE_LOW)
 		doctor_add(doctor, LEVEL_WARN, "space",
