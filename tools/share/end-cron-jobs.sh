@@ -27,9 +27,10 @@ jobs_kill() {
 	done
 }
 
-for group in $groups; do
-	systemctl kill "${group##*/}"
-done
+# `systemctl kill` would search until it finds no new process, and so would also kill the commands with which a job cleans up.
+# A process that starts between this listing and the signal gets only the SIGKILL.
+# shellcheck disable=SC2046 # process ids
+kill -TERM $(members) 2>/dev/null
 deadline=$(($(date +%s) + 60))
 while [ -n "$(members)" ]; do
 	[ "$(date +%s)" -lt $deadline ] || jobs_kill

@@ -15,7 +15,7 @@ check "a shorter time to clean up" sed -i 's/+ 60))/+ 10))/' "$G"/usr/local/shar
 # A job notes its start. After SIGTERM it needs two seconds, which is longer than etcd takes to stop.
 install -D /dev/stdin "$G/srv/job" <<'END'
 #!/bin/sh
-trap 'sleep 2; : >"/srv/$1.clean"; exit 7' TERM
+trap 'sleep 2 && : >"/srv/$1.clean"; exit 7' TERM
 [ "$1" != deaf ] || trap '' TERM
 : >"/srv/$1.began"
 while :; do sleep 0.2; done
@@ -28,10 +28,12 @@ PATH=/usr/local/bin:/usr/bin:/bin
 @reboot root lokt guard plain -- /srv/job plain
 @reboot root lokt guard long --grace 30m -- /srv/job long
 @reboot root lokt guard deaf --grace 30m -- /srv/job deaf
-@reboot root /srv/job bare
 END
+# With many jobs, the first ones begin to clean up while the signals are still being sent.
+crowd=(bare-{10..29})
+printf '@reboot root /srv/job %s\n' "${crowd[@]}" >>"$G/etc/cron.d/jobs"
 check "cron starts them" inside sh -ec 'rm /run/crond.reboot; systemctl restart cron'
-for name in plain long deaf bare; do
+for name in plain long deaf "${crowd[@]}"; do
 	wait_until 20 test -e "$G/srv/$name.began" || fail "$name does not begin"
 done
 
@@ -43,7 +45,7 @@ echo '@reboot root : >/srv/cron.ran' >"$G/etc/cron.d/jobs"
 : >"$G/srv/no-quorum"
 inside systemctl --no-block reboot
 wait_until 30 gone "$guest_nspawn" || fail "the shutdown hangs: $(inside systemctl list-jobs)"
-same "the jobs that have cleaned up" "bare.clean long.clean plain.clean" "$(find "$G/srv" -name '*.clean' -printf '%f\n' | sort | xargs)"
+same "the jobs that have cleaned up" "${crowd[*]/%/.clean} long.clean plain.clean" "$(find "$G/srv" -name '*.clean' -printf '%f\n' | sort | xargs)"
 (wait_until 30 test -e "$G/srv/cron.ran" && rm "$G/srv/no-quorum") &
 guest_boot || fail "it does not boot again"
 
