@@ -23,7 +23,7 @@ unit_script() {
 		sed -n "/$2/s/^ExecStart=sh -c '\(.*\)'\$/\1/p" | sed 's/\$\$/$/g; s/%H/web1/; s/sleep [0-9]*/sleep 0.1/' | grep . ||
 		fail "$1 has no script with $2"
 }
-members_await=$(unit_script lokt-reboot members) && turn_release=$(unit_script lokt-reboot-done unlock) || exit
+members_await=$(unit_script lokt-reboot cluster.members) && turn_release=$(unit_script lokt-reboot-done unlock) || exit
 
 etcd_start 3 --unsafe-no-fsync
 host_start b session_ttl=1m

@@ -88,7 +88,7 @@ for host in "${fleet[@]}"; do
 	# A job runs until it is told to end. After SIGTERM it cleans up for two seconds.
 	put "$host" /srv/nightly.sh <<-'END'
 		#!/bin/sh
-		trap 'sleep 2; echo >>/srv/cleaned; exit 7' TERM
+		trap 'sleep 2 && echo >>/srv/cleaned; exit 7' TERM
 		echo >>/srv/began
 		until [ -e /srv/end ]; do sleep 0.5; done
 	END
@@ -290,6 +290,7 @@ token=$(at e3 'lokt guard probe -- printenv LOKT_TOKEN') || fail "no token"
 
 step "the restore"
 restore='Restoring a snapshot'
+everywhere "$(span $page "$restore" 'systemctl stop cron'); systemctl stop scheduler"
 run e3 "$(span $page "$restore" 'systemctl stop loktfs')"
 run e1 "$(span $page "$restore" 'openssl rand')"
 hand_out etcd.db restore.id
@@ -297,6 +298,7 @@ everywhere "$(span $page "$restore" 'systemctl stop etcd')"
 sleep 60
 everywhere "$(block $page 'snapshot restore')"
 everywhere "$(span $page "$restore" 'systemctl start --no-block')"
+soon 60 e1 "$(span $page "$restore" 'systemctl is-active')"
 run e1 "$(block $page 'user passwd')"
 soon 180 e1 "$serves"
 run e3 "$(span $page "$restore" 'systemctl start loktfs')"
@@ -304,10 +306,12 @@ for host in "${fleet[@]}"; do
 	soon 180 "$host" "$serves"
 	run "$host" "[ \$(lokt guard probe -- printenv LOKT_TOKEN) -gt $token ]; lokt exists early; ! lokt exists late"
 done
-leader_find
+run e1 "$(span $page "$restore" 'lokt export')"
 run e1 "$(block $page 'snapshot save')"
+everywhere 'systemctl start cron scheduler'
+leader_find
 
-step "a host retires"
+step "a host retires; cluster-upkeep.sh replaces a member"
 run e3 "crontab -r; systemctl disable --now scheduler; $(span $page 'Retiring or renaming a host' 'lokt unmount')"
 soon 30 e1 'lokt status --hosts | grep "^e3 *gone"'
 run e1 'lokt guard probe --try -- true; check-etcd'
