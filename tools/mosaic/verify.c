@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/json.h"
 #include "base/lines.h"
 #include "client/log/saved.h"
 #include "mosaic/colour.h"
@@ -88,6 +89,16 @@ static void token_judge(struct verify *verify, const struct ledger_entry *entry)
 		verify->token = entry->token;
 }
 
+/* Returns true if the whole line is one JSON object. ledger_parse() only searches a line for its fields. */
+static bool line_is_json(const char *line, size_t len)
+{
+	cJSON *object = json_parse(line);
+	const bool parsed = object && strlen(line) == len;
+
+	cJSON_Delete(object);
+	return parsed;
+}
+
 static void ledger_judge(struct verify *verify)
 {
 	int fd = mosaic_open(verify->mosaic.dir, MOSAIC_LEDGER, O_RDONLY);
@@ -101,7 +112,7 @@ static void ledger_judge(struct verify *verify)
 		line = saved_trim(line, &len);
 		if (len == 0)
 			continue;
-		const bool parsed = ledger_parse(line, &entry);
+		const bool parsed = line_is_json(line, len) && ledger_parse(line, &entry);
 
 		verify->lines++;
 		chain_judge(verify, line, len, parsed ? entry.i : VERDICT_NO_TILE);

@@ -54,6 +54,9 @@ found 4 'a place or colour is wrong' ledger sed '5s/"x":0/"x":1/'
 found 4 'fencing tokens are out of order' ledger sed '5s/"token":[0-9]*/"token":1/'
 found 4 'the hash chain is broken' sed -i '5s/"pid":/"pid":1/' mosaic.ledger.jsonl
 found 4 'a line is unreadable' ledger sed '5s/"i"/"j"/'
+found 4 'a line is unreadable' ledger sed '5s/^/{/'
+found 4 'a line is unreadable' ledger sed '5s/,"x"/ "x"/'
+found 4 'a line is unreadable' ledger sed '5s/^/{}/'
 found 15 'a line is unreadable' truncate -s -5 mosaic.ledger.jsonl
 found 3 'mosaic.next is not at the end' eval 'echo 3 >mosaic.next'
 found 0 'the picture is damaged' truncate -s -1 mosaic.ppm

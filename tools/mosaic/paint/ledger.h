@@ -26,7 +26,7 @@ struct ledger_entry {
 	uint64_t token; /* of the hold it is written under; 0: no lock */
 };
 
-/* Parses an entry except for its owner and host. Returns false if the line is not from a ledger. */
+/* Reads an entry except for its owner and host. Returns false if a field is missing. It does not check that the line is JSON. */
 bool ledger_parse(const char *line, struct ledger_entry *entry);
 
 /* Returns true if the line says that this host painted the tile. */
