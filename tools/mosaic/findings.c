@@ -209,8 +209,7 @@ bool findings_print(const struct run *run, const struct verdict *verdict)
 
 	/* To a person, "passed" below FAILED reads as a contradiction. */
 	if (collisions && !plan_is_set(plan) && output_width()) {
-		message_print(stdout, 0,
-			str("This failure is the point of the scenario. %s.", collisions));
+		message_print(stdout, 0, str("This failure is expected. %s.", collisions));
 		return true;
 	}
 	if (plan->scenario != SCENARIO_NONE)

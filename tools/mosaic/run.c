@@ -213,6 +213,15 @@ static void run_linger(struct run *run, const struct ears *ears, struct view *vi
 	run->frames = frames;
 }
 
+/* Returns true if the run had the usual lock, and none of its flags conflicts with --mode nolock. */
+static bool run_is_plain(const struct run *run)
+{
+	const struct mosaic *mosaic = run->mosaic;
+
+	return mosaic->mode == MODE_LOKT && !mosaic->two_phase && !mosaic->check_token &&
+		run->plan->scenario == SCENARIO_NONE && !plan_is_set(run->plan);
+}
+
 /* After the workers have ended. Returns the exit code. */
 static int run_verdict(const struct run *run, bool *seen)
 {
@@ -234,6 +243,9 @@ static int run_verdict(const struct run *run, bool *seen)
 	snprintf(path, sizeof(path), "%.4000s/" MOSAIC_PICTURE, run->mosaic->dir);
 	text_clean(path);
 	printf("%s%s\n", output_width() ? "The picture is saved as " : "", path);
+	if (output_width() && code == CODE_OK && run_is_plain(run))
+		message_print(stdout, 0,
+			"To see what happens without the lock, run this again with --mode nolock.");
 	return *seen ? code : CODE_ERROR;
 }
 

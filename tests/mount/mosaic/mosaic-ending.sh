@@ -46,7 +46,8 @@ says 'Tries that got the lock waited a median of [0-9.]+ m?s, and 95 % at most [
 # ---- the hashes and the path ----
 says "The lock service logged [0-9,]+ events; their hash chain ends in [0-9a-f]{12}\\." \
 	"The workers' ledger lists the tiles; its hash chain ends in $(last_hash picture/mosaic.ledger.jsonl)\\." \
-	'The picture is saved as picture/mosaic\.ppm'
+	'The picture is saved as picture/mosaic\.ppm' \
+	'To see what happens without the lock, run this again with --mode nolock\.'
 
 code 0 "${demo[@]}" "${waits[@]}"
 prints 'The median wait for the lock was [0-9.]+ m?s, and 95 % were within [0-9.]+ m?s\.' \
@@ -54,11 +55,16 @@ prints 'The median wait for the lock was [0-9.]+ m?s, and 95 % were within [0-9.
 	'The audit log has [0-9,]+ events \(last hash [0-9a-f]{12}\)\.' \
 	"VERIFIED  12 tiles, each once and in order; chain intact up to $(last_hash picture/mosaic.ledger.jsonl)" \
 	'picture/mosaic\.ppm'
+refute "a pipe gets the suggestion" grep nolock "$T/said"
+
+ends 80 0 --mount "$M" --grid 4x3 --two-phase
+refute "a flag is suggested that --two-phase refuses" on_screen nolock
 
 # ---- without a lock ----
 for run in '80 --scenario' '80 --mode' '50 --scenario'; do
 	ends "${run% *}" 1 "${run#* }" nolock
-	says FAILED 'This failure is the point of the scenario\. Without the lock, the mosaic broke: [0-9,]+ duplicate'
+	says FAILED 'This failure is expected\. Without the lock, the mosaic broke: [0-9,]+ duplicate'
+	refute "$run: it speaks of a scenario, or suggests itself: $(screen)" on_screen 'scenario|nolock'
 	refute "$run: something has passed: $(screen)" on_screen passed
 done
 
@@ -74,4 +80,4 @@ says 'nolock passed \(the mosaic broke, as it should without a lock\)'
 # A single worker collides with nobody, so there is no failure to explain.
 ends 80 1 --scenario nolock --workers 1
 says VERIFIED 'failed Without the lock, no workers collided'
-refute "a failure is explained: $(screen)" on_screen 'the point'
+refute "a failure is explained: $(screen)" on_screen 'failure is expected'

@@ -140,7 +140,7 @@ wait_until 5 logged_so_many timeout '.event == "deny" and .reason == "timeout"' 
 # ---- nolock ----
 stage nolock --grid 24x12 --workers 40 --tile-delay 500ms --scenario nolock
 curtain nolock 1
-verdict nolock FAILED '^first offending tile: [0-9]+' 'hash chain' '^This failure is the point.*the mosaic broke'
+verdict nolock FAILED '^first offending tile: [0-9]+' 'hash chain' '^This failure is expected.*the mosaic broke'
 same "it has no lock" "" "$(events '.name == "nolock"')"
 
 # ---- keys ----

@@ -44,6 +44,7 @@ ended 130
 # ---- a large terminal, while another process holds the lock ----
 hold holder large
 paint 180x45 large --timeout none
+sees '4 processes take turns with one lock'
 sees '^.* 4 +pid [0-9]+ +waited'
 same "the queue" "$(status large '.waiters[].pid' | xargs)" "$(screen | sed -nE 's/.* pid ([0-9]+) +waited.*/\1/p' | xargs)"
 for _ in 1 2; do

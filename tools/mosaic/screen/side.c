@@ -227,15 +227,21 @@ static void facts_draw(const struct run *run, struct flow *flow, bool all)
 /* Returns an explanation of what is on the screen, which fits on two lines. */
 static const char *caption_text(const struct run *run)
 {
+	const uint64_t workers = run->mosaic->workers - run->crew.killed;
+
 	if (!mosaic_locked(run->mosaic))
 		return "Nobody takes the lock, so the workers overwrite each other.";
 	if (run->watch.frozen)
 		return "The lock is frozen, so the workers wait until the freeze ends.";
 	if (run->mosaic->mode == MODE_BROKEN)
 		return "The lock expires too soon, so two workers may think that they hold it.";
-	if (timeouts_count(run))
-		return "Timeouts are expected in a long queue. The worker just tries again.";
-	return "Each worker waits for the lock, paints a tile, and releases the lock.";
+	if (workers < 2)
+		return "One process takes the lock for each tile that it paints.";
+	if (run->mosaic->two_phase)
+		return str("%s processes take turns to claim tiles, then paint in parallel.",
+			amount_text(workers));
+	return str("%s processes take turns with one lock. Each turn paints a tile.",
+		amount_text(workers));
 }
 
 /* ---- all of it ---- */
