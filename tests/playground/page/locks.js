@@ -157,4 +157,19 @@ async function deadlock(page) {
 	assert.match(loser[1], /waiting would deadlock/);
 }
 
-export default { files, locks, kinds, deadlock };
+/** One failed poll of a job does not count as a node that has stopped answering. A freeze keeps the jobs running until then. */
+async function hiccup(page) {
+	const freeze = `${process.env.MOUNT}/freezes/@all`;
+	await writeFile(freeze, '10m\n');
+	await page.route('**/locks/jobs/*', (route) => route.abort(), { times: 1 });
+	const failed = page.waitForEvent('requestfailed', (request) => request.url().includes('/locks/jobs/'));
+	await click(page, 'Make a deadlock');
+	const url = (await failed).url();
+	await page.waitForResponse(url);
+	assert.match(await page.textContent('.outcome'), /After 2 seconds/);
+	await rm(freeze);
+	await sees(page, '.outcome', /refused|without a deadlock/);
+	for (const name of ['left', 'right']) await free(page, name);
+}
+
+export default { files, locks, kinds, deadlock, hiccup };

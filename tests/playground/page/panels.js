@@ -183,6 +183,45 @@ async function phone() {
 	await page.close();
 }
 
+/** Returns the boxes of the lines on which a text inside an element is laid out. */
+const linesOf = (element, text) => element.evaluate((parent, wanted) => {
+	const walker = document.createTreeWalker(parent, NodeFilter.SHOW_TEXT);
+	while (walker.nextNode() && !walker.currentNode.data.includes(wanted));
+	const range = new Range();
+	const start = walker.currentNode.data.indexOf(wanted);
+	range.setStart(walker.currentNode, start);
+	range.setEnd(walker.currentNode, start + wanted.length);
+	return [...range.getClientRects()].map((box) => box.toJSON());
+}, text);
+
+/** On a phone, Explain puts the purpose of each command below it, and the label of a node's longest button stays on one line. */
+async function narrow() {
+	const page = await open(0, (tab) => tab.setViewportSize({ width: 360, height: 740 }));
+	await click(page, 'Freeze', '#locks form');
+	await sees(page, '.held', 'Frozen');
+	await click(page, 'Explain', '#locks form');
+	await sees(page, '#shell', 'What you can do');
+	await shoot(page, 'narrow-explain', false);
+	const output = page.locator('#shell samp').first();
+	const purposes = [...(await output.textContent()).matchAll(/^ {2}lokt .* {2}(\S.*)$/gm)];
+	const indents = new Set();
+	for (const [, purpose] of purposes) for (const line of await linesOf(output, purpose)) indents.add(line.left);
+	const [command] = await linesOf(output, 'lokt guard');
+	await click(page, 'Unfreeze', '.held');
+
+	await click(page, 'Kill node 1', '#dock');
+	const button = page.locator('.nodes').getByRole('button', { name: 'Restart node 1' });
+	await page.locator('.nodes').scrollIntoViewIfNeeded();
+	await button.waitFor();
+	await shoot(page, 'narrow-restart', false);
+	const lines = await linesOf(button, 'Restart node 1');
+	const fits = lines.length === 1 && lines[0].width <= await button.evaluate((each) => each.clientWidth);
+	await button.click();
+	await agreed(page);
+	assert.deepEqual({ indented: indents.size === 1 && [...indents][0] > command.left, fits }, { indented: true, fits: true });
+	await page.close();
+}
+
 /** On a phone, each action brings its result into the window. */
 async function results() {
 	const page = await open(0, (tab) => tab.setViewportSize({ width: 390, height: 844 }));
@@ -212,4 +251,4 @@ async function labels() {
 	await page.close();
 }
 
-export default { labels, monitor, flood, chain, comparison, hashes, tabs, hidden, phone, results };
+export default { labels, monitor, flood, chain, comparison, hashes, tabs, hidden, phone, narrow, results };

@@ -13,10 +13,15 @@ import { inView } from '../lib/screen.js';
 
 const KEPT = 8;
 const FOLLOW_MS = 1000;
+/** A node has stopped answering once this many polls in a row have failed. */
+const SILENT_POLLS = 3;
 const IF_LOST = 'It was lokt that killed the job. With files alone, the job would keep running without its lock.';
 
 /** Matches the variables in front of a command, or the directory of lokt. */
 const LONG_PART = /(^LOKT_MOUNT=.*? LOKT_OWNER=\S+(?= )|\/[^\s']*(?=\/lokt )|(?<=')\/[^']*(?=\/lokt' ))/;
+
+/** Matches the second column in the advice of `lokt why`, which says what the command in the first column does. */
+const PURPOSE = /(?<=^What you can do:[^]*^ {2}\S.* {2})(\S+(?: \S+)*\n)/m;
 
 /** Returns the LOKT_MOUNT of a command, still shell-quoted. @param {string} command */
 export const mountOf = (command) => command.match(/^LOKT_MOUNT=(.*?) LOKT_OWNER=/s)?.[1];
@@ -35,7 +40,7 @@ function clipped(command) {
 
 /** @param {HTMLElement} entry @param {Job} job @param {Harmless} harmless */
 function showResult(entry, { output = '', exit = 0 }, harmless) {
-	show(entry, 'samp', output);
+	show(entry, 'samp', output.split(PURPOSE).map((part, index) => (index % 2 ? make('span', { class: 'purpose' }, part) : part)));
 	entry.classList.toggle('lost', output.includes('the hold is lost'));
 	if (exit === null) show(entry, '.badge', 'running', 'warn');
 	else if (harmless[exit]) show(entry, '.badge', harmless[exit], '');
@@ -45,6 +50,7 @@ function showResult(entry, { output = '', exit = 0 }, harmless) {
 /** Polls a job and shows its result in the terminal's `entry`, until the job ends or the entry is removed.
  * @param {HTMLElement} entry @param {Job} job @param {number|undefined} node @param {Harmless} harmless @param {(job: Job) => void} onEnd */
 function follow(entry, job, node, harmless, onEnd) {
+	let failures = 0;
 	showResult(entry, job, harmless);
 	if (job.exit === null) setTimeout(ask, FOLLOW_MS);
 	else onEnd(job);
@@ -55,6 +61,10 @@ function follow(entry, job, node, harmless, onEnd) {
 			follow(entry, inView(entry) ? await request('GET', `/_playground/locks/jobs/${job.job}`, { node }) : job, node, harmless, onEnd);
 		} catch (error) {
 			const gone = /** @type {any} */ (error).status === 404;
+			if (!gone && ++failures < SILENT_POLLS) {
+				setTimeout(ask, FOLLOW_MS);
+				return;
+			}
 			show(entry, '.badge', gone ? 'ended' : 'no answer', '');
 			onEnd(job);
 			if (!gone) setTimeout(ask, 3 * FOLLOW_MS);
