@@ -293,7 +293,7 @@ check() {
     said: $out"
 }
 
-# refute DESCRIPTION COMMAND…: the command runs, and fails.
+# refute DESCRIPTION COMMAND…: the command runs, and fails. A grep must find no match: an error, such as a missing file, is not enough.
 refute() {
 	local what=$1 out rc
 	shift
@@ -303,6 +303,9 @@ refute() {
     command succeeded: $*
     said: $out"
 	[ $rc -lt 126 ] || fail "cannot run: $*"
+	[[ $1 != grep || $rc = 1 ]] || fail "$what
+    grep cannot search: $*
+    said: $out"
 }
 
 # same DESCRIPTION WANTED GOT: fails the test unless the two texts are equal.

@@ -22,6 +22,7 @@ fails 'lokt_start; lokt_die ABRT; kill -ABRT $D; wait_until 5 lib_dead $D' 'cras
 fails 'lokt_start; "$LOKT" guard x --mount $M -- sh -c "kill -SEGV \$PPID"' 'lokt (pid' 'crashed: SIGSEGV'
 fails 'x=$(smae a b c 2>/dev/null)' 'inner.sh:2: smae: command not found'
 fails 'x=$(same what 1 2)' 'inner.sh:2: FAIL: what'
+fails 'refute what grep word missing' 'inner.sh:2: FAIL: what' 'missing: No such file'
 
 LOKT_TEST_KEEP=1 TMPDIR=$T inner 'same traced "" "$({ true; } 2>&1)"' -x || fail "the trace changes a test: $(<said)"
 told '+inner.sh:2: same traced'
