@@ -163,7 +163,7 @@ const struct member record_members[] = {
 	{KEY("mount"), .type = TYPE_STRING, .offset = AT(mount), .kinds = COMING, .optional = true},
 	{KEY("detail"), .type = TYPE_STRING, .offset = AT(detail), .kinds = ALL | FREEZE | HOLD,
 		.optional = true},
-	/* No kind before RECORD_CHECKPOINT has the members from here on: see lock_member_count. */
+	/* The frequent log lines, about holds and freezes, have none of the members from here on. */
 	{KEY("type"), .type = TYPE_WORD, .offset = AT(change.type),
 		.kinds = MAKING | BIT(RECORD_REMOVE), WORDS(type_words)},
 	{KEY("path"), .type = TYPE_PATH, .offset = AT(change.at), .kinds = TREE, .optional = true},
@@ -225,7 +225,7 @@ const struct member record_members[] = {
 		.optional = true},
 	{KEY("stopped_ts"), .type = TYPE_TIME, .offset = AT(past.stopped_ms), .kinds = WATCH,
 		.optional = true},
-	/* No line has the members from here on: see line_member_count. */
+	/* The members from here on occur only in the objects of a checkpoint or a saved engine, such as a job or a waiter. */
 	{KEY("runs"), .type = TYPE_STRING, .offset = AT(past.runs), .kinds = JOB, .optional = true},
 	{KEY("ended"), .type = TYPE_WORD, .offset = AT(past.ended), .kinds = JOB, .optional = true,
 		WORDS(kind_words)},
@@ -285,8 +285,14 @@ const struct member record_members[] = {
 
 #define MEMBERS (sizeof(record_members) / sizeof(record_members[0]))
 
-const size_t member_count = MEMBERS, line_member_count = MEMBERS - 27,
-	     lock_member_count = MEMBERS - 27 - 31;
+/* The lengths of the table's last two sections, which a writer skips if its record cannot have them. Update them when you add
+ * a member there; tests/core/record_test.c fails until you do. */
+#define RARE_MEMBERS 31 /* from "type" to "stopped_ts" */
+#define PART_MEMBERS 28 /* from "runs" to the end */
+
+const size_t member_count = MEMBERS;
+const size_t line_member_count = MEMBERS - PART_MEMBERS;
+const size_t lock_member_count = MEMBERS - PART_MEMBERS - RARE_MEMBERS;
 
 const char *hold_word(enum hold_kind kind)
 {

@@ -5,6 +5,7 @@
 
 #include "harness/check.h"
 #include "core/engine.h"
+#include "core/state/member.h"
 #include "core/state/record.h"
 
 /* Reads a line from a copy that ends where it ends. */
@@ -338,6 +339,23 @@ static void a_first_line_names_its_format(void)
 		CHECK_EQUAL(record_format(cases[i].line, strlen(cases[i].line)), cases[i].format);
 }
 
+/* Returns the length of record_members[] up to the last entry that one of these kinds has. */
+static size_t members_needed(uint64_t kinds)
+{
+	size_t count = member_count;
+
+	while (count > 0 && !(record_members[count - 1].kinds & kinds))
+		count--;
+	return count;
+}
+
+/* The writer stops at these counts. One that is too low would silently drop members from the log. */
+static void the_counts_fit_the_table(void)
+{
+	CHECK_EQUAL(line_member_count, members_needed(ALL));
+	CHECK_EQUAL(lock_member_count, members_needed(BIT(RECORD_CHECKPOINT) - 1));
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -352,6 +370,7 @@ int main(void)
 		{"unknown members are skipped", unknown_members_are_skipped},
 		{"a first line names its format", a_first_line_names_its_format},
 		{"times go there and back", times_go_there_and_back},
+		{"the counts fit the table", the_counts_fit_the_table},
 	};
 
 	return CHECK_RUN(cases);
