@@ -1,5 +1,5 @@
-/* Reads the log for its readers. In a cluster the newest lines are in the backlog, and the worker of copier.h may be
- * using the disk. See journal.h. */
+/* Reads the log for its readers. In a cluster the newest lines are in memory, in the backlog. A worker thread copies them
+ * to the disk, and the server must leave the disk alone while it is lent to that thread. See journal.h. */
 #include <sys/param.h>
 
 #include "backlog.h"

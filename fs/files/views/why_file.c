@@ -246,8 +246,8 @@ static bool import_write(const struct refusal *refusal, struct text *text)
 	return true;
 }
 
-/* Writes which host is too old. refusal::said holds that host's name, even for a refused write, where it usually holds the
- * command. */
+/* Writes which host is too old. Its name is in `refusal->said`, in place of the command that a refused write usually leaves
+ * there. */
 static void old_host_write(const struct refusal *refusal, struct text *text)
 {
 	text_put(text, "host ");

@@ -20,7 +20,8 @@
 #define MARGIN_LEAST (2 << 10)
 #define FREE_MOST (16 << 20)   /* the most free space that the log leaves to others */
 #define TELL_NS 60000000000ULL /* between two warnings */
-/* The limit on reserve::spent, in margins. That is more than XFS needs for a rename. */
+/* How much history the log deletes to make room for one rename or overwrite, in margins, before it stops trying. A margin
+ * is the space that stays allocated past the log's last line. Eight of them are more than XFS needs for a rename. */
 #define SPENT_MARGINS 8
 
 static uint64_t least(uint64_t a, uint64_t b)
@@ -91,7 +92,8 @@ int reserve_extend(struct disk *disk, int fd, uint64_t size, uint64_t checkpoint
 {
 	const uint64_t margin = disk->reserve.margin;
 	const uint64_t wanted = size + 2 * margin + least(size - checkpoint, 2 * margin);
-	/* A file that has used its runway is long, and reserve files of that length would take that much space for good. */
+	/* On an XFS with parent pointers, a full disk lets the log file grow by RUNWAY_BYTES. Limit the reserve files
+	 * there, because they would otherwise grow as much, and keep that space for good. */
 	const uint64_t lines = disk->reserve.volume == VOLUME_XFS_PARENT
 		? least(wanted, checkpoint + RUNWAY_BYTES / 4)
 		: wanted;
@@ -112,7 +114,8 @@ int reserve_extend(struct disk *disk, int fd, uint64_t size, uint64_t checkpoint
 	return 0;
 }
 
-/* Lets the log's last file use its runway, if the disk is nearly full. Returns true if it does. */
+/* If the disk is nearly full, lets the log's last file grow into its runway, and returns true. The runway is extra space
+ * that was allocated to the file on an XFS with parent pointers, where a full disk refuses the rename that a new file needs. */
 static bool runway_enter(struct disk *disk)
 {
 	const uint64_t end = runway_end(disk);
@@ -144,8 +147,8 @@ int reserve_renew(struct disk *disk)
 		disk, disk->fd, last->size, least(last->checkpoint, last->size), &reserve->room);
 }
 
-/* Returns true if the last file is not a reused one, or is long enough for a larger checkpoint. Otherwise returns true
- * only if the log has two files of that length to alternate between. */
+/* On a full disk the log overwrites old files, which cannot grow. The state may still grow if the last file is not such
+ * a file, or is long enough for a larger checkpoint, or if the log has two files of that length to alternate between. */
 bool reserve_fits_more(const struct disk *disk)
 {
 	const struct segment *last = disk->count ? disk_last(disk) : NULL;
@@ -205,7 +208,8 @@ int reserve_take_oldest(struct disk *disk, const char *name)
 
 	if (err != 0)
 		return err;
-	if (disk->segments[1].start >= disk->synced) /* rule 4 of disk.h */
+	/* Keep the oldest file while no newer one is synced, or a crash could leave no file with the state. */
+	if (disk->segments[1].start >= disk->synced)
 		return ENOSPC;
 	file_close(&disk->reader);
 	if ((err = oldest_remove(disk, name)) != 0)

@@ -33,7 +33,8 @@ static bool range_write(int fd, uint64_t from, uint64_t to)
 	return false;
 }
 
-/* Opens a reserve file. If it is missing, creates and marks it. Returns its descriptor, or -1 with errno set. */
+/* Opens a reserve file. If it is missing, creates it, and on Btrfs marks it to be overwritten in place. Returns its
+ * descriptor, or -1 with errno set. */
 static int reserve_file_open(const struct disk *disk, const char *name)
 {
 	int fd = file_open(disk->dir, name, O_RDWR);
@@ -43,8 +44,8 @@ static int reserve_file_open(const struct disk *disk, const char *name)
 	return fd;
 }
 
-/* Opens a reserve file that is to get `size` bytes. If it is not marked and the disk has room, replaces it with a new one.
- * Emptying and marking the old one would also change a backup that is a hard link to it. */
+/* Opens a reserve file that is to get `size` bytes. If Btrfs would copy it on write and the disk has room, replaces it
+ * with a new one. Emptying the old one to turn that off would also change a backup that is a hard link to it. */
 static int reserve_file_renew(const struct disk *disk, const char *name, uint64_t size)
 {
 	int fd = reserve_file_open(disk, name);
@@ -78,8 +79,9 @@ static void long_name(char name[LONG_NAME + 1], int number)
 		LONG_NAME - (int)strlen(RESERVE_PREFIX), number);
 }
 
-/* Creates the empty files of rule 5 in reserve.h. Only XFS needs them, but they are made everywhere, because NFS or an
- * overlay may hide an XFS. A failure is ignored. */
+/* Creates empty files with long names, so that XFS moves the directory out of its inode into a block of its own. XFS cannot
+ * do that once the disk is full, when a reused file needs room for a longer name. The files are made everywhere, because
+ * NFS or an overlay may hide an XFS. A failure is ignored. */
 static void long_names_make(const struct disk *disk)
 {
 	char name[LONG_NAME + 1];
