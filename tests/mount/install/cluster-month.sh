@@ -182,7 +182,7 @@ fleet_cable "$leader" down
 soon 20 "$leader" '/srv/leads || code=$?; [ "${code-}" = 1 ]'
 run "$leader" 'jq -e .holder.local /mnt/lokt/status/scheduler.json'
 [ "$leader" = e1 ] && other=e2 || other=e1
-soon 60 $other "check-etcd | grep $leader"
+soon 60 "$other" "check-etcd | grep $leader"
 fleet_cable "$leader" up
 for host in "${fleet[@]}"; do soon 120 "$host" check-etcd; done
 leader_find
