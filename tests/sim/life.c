@@ -112,6 +112,7 @@ enum end life_run(const char *options, int *code)
 		return how;
 	world->in_server = true;
 	world->in_world = false;
+	world->judge.renames_failed = 0;
 	*code = server_run(options);
 	stores_settle();
 	world->in_server = false;

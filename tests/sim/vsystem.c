@@ -30,7 +30,6 @@ int __wrap_journal_begin(struct journal *journal, bool again, bool same_boot)
 {
 	if (world->judge.booting)
 		judge_boot();
-	world->judge.renames_failed = 0;
 	return __real_journal_begin(journal, again, same_boot);
 }
 

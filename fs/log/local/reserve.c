@@ -219,9 +219,13 @@ int reserve_take_oldest(struct disk *disk, const char *name)
 	return fsync(disk->dir) == 0 ? 0 : errno;
 }
 
+/* Returns true if the oldest file may go. After a failed sync it may not, unless a newer one is safe already. */
 static bool may_make_rename_room(const struct disk *disk)
 {
-	return disk->count > 2 && !has_spent_enough(disk);
+	if (disk->count <= 2 || has_spent_enough(disk))
+		return false;
+	return disk->state == DISK_WHOLE || disk->state == DISK_TORN ||
+		disk->segments[1].start < disk->synced;
 }
 
 int reserve_make_rename_room(struct disk *disk)
@@ -261,7 +265,8 @@ bool reserve_adopt(struct disk *disk, const struct segment *segment)
 	return false;
 }
 
-/* Returns true if one of the files before the last was reused on a full disk, and so can be overwritten again. */
+/* Returns true if one of the files before the last was reused on a full disk, and so can be overwritten again. That is
+ * wrong if somebody has taken a snapshot while the disk was full, and the history up to that file is then lost in vain. */
 static bool has_reused_file(const struct disk *disk)
 {
 	for (size_t i = 0; i + 1 < disk->count; i++)
