@@ -101,9 +101,10 @@ static bool has_size(const struct request *request, int64_t slots)
 static const char *group_size_text(const struct request *request, int64_t slots)
 {
 	return str_if(strchr(request->names, '+') && slots > 1,
-		"a size applies to every name, so --slots %" PRId64 " would also admit %" PRId64
-		" holders to the other locks; to avoid that, take those first, and the pool with a second command",
-		slots, slots);
+		"a size applies to every name, so use --slots %" PRId64
+		" only if all are such pools; "
+		"otherwise take the other locks first, and the pool with a second command",
+		slots);
 }
 
 /* Explains that the request's number of slots differs from the declared one, in words that follow "NAME is". Returns ""

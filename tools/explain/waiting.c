@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "client/cluster.h"
+#include "base/duration.h"
 #include "base/json.h"
 #include "client/mount/caller.h"
 #include "client/proc/holder.h"
@@ -96,6 +97,16 @@ static bool is_granted(const cJSON *status, const struct request *request, pid_t
 	return list_has(status, "holders", waiter) && !list_has(status, "waiters", waiter);
 }
 
+/* Returns true if guard would accept --under-lease with this request, and would then not wait for the user's own lease. It refuses
+ * that flag beside --every, --latest and --overdue-after, and beside --grace and --no-fork, which both turn off the TTL. */
+static bool fits_under_lease(const struct request *request)
+{
+	const bool refused = request->every_ms || request->latest || request->overdue_ms ||
+		request->ttl_ms == DURATION_NONE;
+
+	return !refused && !request->shared && !strchr(request->names, '+');
+}
+
 /* Prints "NAME is `text`; waiting". If the user's own lease is in the way, it also says how to release, renew or use that. */
 static void notice_say(
 	const struct waiting *waiting, const cJSON *status, const char *text, const char *place)
@@ -117,8 +128,7 @@ static void notice_say(
 	else
 		say("%s is %s; waiting for your own lease%s; release it with: %s unlock %s%s", name,
 			text, place, advice_lokt(), name, str_opt(" --owner ", request->owner));
-	/* guard refuses --under-lease together with these two flags. */
-	if (waiting->deed == DEED_HOLD && !request->every_ms && !request->latest)
+	if (waiting->deed == DEED_HOLD && fits_under_lease(request))
 		say("to run under that lease instead, give guard these flags: --under-lease --close --owner %s",
 			json_text(own, "owner"));
 }

@@ -213,13 +213,14 @@ static void run_linger(struct run *run, const struct ears *ears, struct view *vi
 	run->frames = frames;
 }
 
-/* Returns true if the run had the usual lock, and none of its flags conflicts with --mode nolock. */
+/* Returns true if the run had the usual lock and workers that could collide, and none of its flags conflicts with --mode nolock. */
 static bool run_is_plain(const struct run *run)
 {
 	const struct mosaic *mosaic = run->mosaic;
 
-	return mosaic->mode == MODE_LOKT && !mosaic->two_phase && !mosaic->check_token &&
-		run->plan->scenario == SCENARIO_NONE && !plan_is_set(run->plan);
+	return mosaic->mode == MODE_LOKT && mosaic->workers > 1 && !mosaic->two_phase &&
+		!mosaic->check_token && run->plan->scenario == SCENARIO_NONE &&
+		!plan_is_set(run->plan);
 }
 
 /* After the workers have ended. Returns the exit code. */

@@ -53,7 +53,7 @@ told "gpu is declared with --slots 4"
 code 1 guard gpu -x -- true
 told "to be its only holder, use --take 4"
 code 1 lock free+gpu
-told "gpu is declared with 4 slots, but you asked for 1; a size applies to every name, so --slots 4 would also admit 4 holders"
+told "gpu is declared with 4 slots, but you asked for 1; a size applies to every name, so use --slots 4 only if all are such pools"
 code 0 status gpu
 told $'rights  declared as gpu for everyone; 4 slots\nabout   the A100s in ?[1mrack 3'
 

@@ -163,6 +163,14 @@ wait_until 10 grep -q "; waiting for your own lease; release it with: lokt unloc
 wait_until 10 grep -q "give guard these flags: " "$T/said" || fail "it does not say how to use the lease: $(<"$T/said")"
 # shellcheck disable=SC2046 # the advice is words
 check "the flags that it advises" "$LOKT" guard x --try $(sed -n 's/.*give guard these flags: //p' "$T/said") -- true
+for flags in '--grace 5m' '--overdue-after 1h' --no-fork --shared; do
+	# shellcheck disable=SC2086 # words
+	"$LOKT" guard x $flags -- true 2>"$T/unfit" &
+	wait_until 10 grep -q "your own lease" "$T/unfit" || fail "guard $flags does not wait: $(<"$T/unfit")"
+	sleep 0.1 # the advice would be the next line
+	die TERM $!
+	refute "it advises --under-lease beside $flags" grep under-lease "$T/unfit"
+done
 check "given back" "$LOKT" unlock x
 wait $guard
 same "then it runs" 0 $?
