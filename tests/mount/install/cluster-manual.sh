@@ -22,7 +22,7 @@ brief='s/session_ttl=1m/session_ttl=3s/'
 printf '127.0.0.%s\n' '1 localhost e1' '2 e2' '3 e3' | install -m 644 /dev/stdin "$G/etc/hosts"
 for n in 1 2 3; do
 	member_unit e$n
-	block ETCD_NAME | sed "$(own $n)" >"$G/etc/default/e$n"
+	block ETCD_PRE_VOTE | sed "$(own $n)" >"$G/etc/default/e$n"
 done
 guest_boot || skip "systemd-nspawn cannot boot here: $(tail -n 1 "$T/daemon.log")"
 

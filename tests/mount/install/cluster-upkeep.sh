@@ -20,7 +20,7 @@ retried() {
 # machine NAME N: points the name to a new machine, which is the address 127.0.0.N and an empty data directory.
 machine() {
 	sed -i "/ $1\$/d; \$a 127.0.0.$2 $1" "$G/etc/hosts"
-	block ETCD_NAME | sed "/INITIAL_CLUSTER/!s/e1/$1/; s/0\.0\.0\.0/127.0.0.$2/; s,/var/lib/etcd/lokt,&$2," >"$G/etc/default/$1"
+	block ETCD_PRE_VOTE | sed "/INITIAL_CLUSTER/!s/e1/$1/; s/0\.0\.0\.0/127.0.0.$2/; s,/var/lib/etcd/lokt,&$2," >"$G/etc/default/$1"
 }
 
 # on HOST CODE: runs the code with the mount /mnt/HOST.
