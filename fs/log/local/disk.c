@@ -350,8 +350,8 @@ static int directory_change(struct disk *disk)
 /* Quarantines a damaged end, if need be in the place of the oldest file. Returns 0 or an errno. */
 static int damage_mend(struct disk *disk)
 {
-	if (disk->damage.left &&
-		reserve_cannot_rename(disk)) /* or each retry would copy it in vain */
+	/* Quarantining ends with a rename, so each retry would copy the damaged end in vain. */
+	if (disk->damage.left && reserve_cannot_rename(disk))
 		return ENOSPC;
 	if (damage_settle(disk))
 		return 0;

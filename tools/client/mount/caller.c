@@ -11,8 +11,7 @@
 #include "mount.h"
 #include "client/setup/mounts.h"
 
-/* Translates a uid of this user namespace to the uid outside it. Returns `uid` itself if it has no mapping. */
-static int64_t uid_outside(int64_t uid)
+int64_t uid_outside(int64_t uid)
 {
 	FILE *map = fopen("/proc/self/uid_map", "re");
 	int64_t found = uid;

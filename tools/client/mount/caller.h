@@ -34,4 +34,7 @@ bool caller_runs(const struct caller *caller, const cJSON *holder);
  * spelt some owner labels differently (see label.h). The lease whose label equals caller::owner is then preferred. */
 const cJSON *caller_lease(const struct caller *caller, const cJSON *status);
 
+/* Translates a uid of this user namespace to the uid outside it. Returns `uid` itself if it has no mapping. */
+int64_t uid_outside(int64_t uid);
+
 #endif

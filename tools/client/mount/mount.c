@@ -18,6 +18,7 @@
 #include "core/base/idle.h"
 #include "core/base/ioctls.h"
 #include "client/proc/keeper.h"
+#include "caller.h"
 #include "client/setup/mounts.h"
 #include "core/base/mount_advice.h"
 #include "base/output.h"
@@ -115,10 +116,15 @@ void mount_blindness_say(const struct mount *mount)
 
 bool mount_is_forbidden(const struct mount *mount)
 {
+	struct mount_line mounted;
 	char parent[PATH_MAX];
 
+	if (!mounts_find(mount->root, &mounted))
+		return false;
+	const bool owns = (int64_t)mounted.owner == uid_outside(geteuid());
+
 	snprintf(parent, sizeof(parent), "%s", mount->root);
-	return mounts_is_open(mount->root) && access(dirname(parent), X_OK) == 0;
+	return (owns || mounted.allow_other) && access(dirname(parent), X_OK) == 0;
 }
 
 void mount_failure_say(const struct mount *mount, int err)
