@@ -76,7 +76,7 @@ void reserve_mark(const struct disk *disk, int fd);
 /* Returns true if the file `fd` lacks the mark of reserve_mark(), and its file system needs one. */
 bool reserve_is_unmarked(const struct disk *disk, int fd);
 
-/* Notes that the log has begun a file, of which `room` bytes are allocated. */
+/* Call this when the log starts a new file. `room` is how many bytes of that file are already allocated on disk. */
 void reserve_begin(struct disk *disk, uint64_t room);
 
 /* Notes that the log continues in the file disk::fd, which an earlier server may have begun. */
