@@ -138,6 +138,14 @@ int note_tokens_raise(int dir, uint64_t mark)
 	return err;
 }
 
+void note_tokens_advance(int dir, uint64_t mark)
+{
+	const uint64_t noted = note_tokens(dir);
+
+	if (noted > 0 && noted < mark + TOKENS_AHEAD)
+		note_tokens_raise(dir, mark);
+}
+
 bool note_end_read(int dir, struct chain_head *head)
 {
 	const struct line line = line_read(dir, NOTE_END);

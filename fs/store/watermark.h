@@ -33,6 +33,10 @@ uint64_t note_tokens(int dir);
 /* Makes sure that the number is at least `mark`, and is synced. Returns 0 or an errno. */
 int note_tokens_raise(int dir, uint64_t mark);
 
+/* Moves the number as far ahead of `mark` as note_tokens_raise() would, if it is known and is not there yet. Releases before
+ * 0.13.0 left it at the log's limit, and a full disk may refuse to raise it later. A failure is ignored. */
+void note_tokens_advance(int dir, uint64_t mark);
+
 /* The line that was seen last; `seq` is 0 if that is not known. */
 struct chain_head note_end(int dir);
 

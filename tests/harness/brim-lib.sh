@@ -6,14 +6,16 @@ mkdir "$T/fs"
 S=$T/fs/state brim_writer='' brim_boots=0
 trap brim_writer_stop EXIT
 
-# brim_make btrfs|xfs|xfs-parent: mounts a new file system of this kind, or skips the test. xfs-parent has parent pointers.
+# brim_make btrfs|btrfs-dup|xfs|xfs-parent: mounts a new file system of this kind, or skips the test. btrfs-dup keeps two copies
+# of its data, and xfs-parent has parent pointers.
 brim_make() {
 	brim_writer_stop
 	! mountpoint -q "$T/fs" || umount "$T/fs" || fail "the last file system is in use"
 	rm -f "$T/image" && truncate -s 320M "$T/image"
-	need "mkfs.${1%-parent}"
+	need "mkfs.${1%-*}"
 	case $1 in
 	btrfs) mkfs.btrfs -q "$T/image" ;;
+	btrfs-dup) mkfs.btrfs -q -d dup "$T/image" ;;
 	xfs) mkfs.xfs -q -n parent=0 "$T/image" || mkfs.xfs -q "$T/image" ;;
 	xfs-parent) mkfs.xfs -q -n parent=1 "$T/image" || lib_parent_pointers_add ;;
 	esac &>/dev/null || skip "no $1 can be made here"
@@ -133,13 +135,19 @@ lib_brim_upgrade() {
 	lokt_started
 }
 
-# brim_release: prints the directory with the programs of the last release, or skips the test.
+# brim_marks: prints a C for each of the log's newest file and the reserve files that Btrfs does not copy on write.
+brim_marks() {
+	lsattr "$S"/reserve.[012] "$(lib_stored | tail -n 1)" | awk '$1 ~ /C/ { printf "C" }'
+}
+
+# brim_release [VERSION]: prints the directory with the programs of this release or of the last one, or skips the test.
 brim_release() {
-	local programs
-	programs=$("$lib_tree/tests/promises/build-release.sh" "$(awk 'END { print $1 }' "$lib_tree/tests/promises/releases.txt")") ||
+	local programs last
+	last=$(awk 'END { print $1 }' "$lib_tree/tests/promises/releases.txt")
+	programs=$("$lib_tree/tests/promises/build-release.sh" "${1-$last}") ||
 		case $? in
 		77) echo "$programs" >&2 && return 77 ;;
-		*) fail "cannot build the last release" ;;
+		*) fail "cannot build ${1-$last}" ;;
 		esac
 	realpath "$programs"
 }

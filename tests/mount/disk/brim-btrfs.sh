@@ -37,7 +37,7 @@ done
 lokt_stop
 
 # ---- the state of a release that marks nothing, with a backup of hard links ----
-unmarking=$("$lib_tree/tests/promises/build-release.sh" 0.12.0) || fail "cannot build 0.12.0"
+unmarking=$(brim_release 0.12.0) || exit
 brim_make btrfs
 LOKTFS=$unmarking/loktfs lokt_start
 same "grants of 0.12.0" 7000 "$(brim_grants 7000 0)"
@@ -52,6 +52,19 @@ same "its files without a mark" 3 "$(unmarked "$T"/fs/backup/* | wc -l)"
 brim_fill
 brim_writer_start
 same "grants after the upgrade" 20000 "$(brim_grants 20000 0)"
+lokt_stop
+
+# ---- such a state on a disk that fills before the next job, and a reboot, which needs a million more tokens ----
+brim_make btrfs
+LOKTFS=$unmarking/loktfs lokt_start
+same "a few grants of 0.12.0" 1000 "$(brim_grants 1000 0)"
+lib_brim_upgrade "$LOKTFS"
+brim_fill
+brim_writer_start
+same "grants right after the upgrade" 2000 "$(brim_grants 2000 0)"
+brim_cut
+brim_writer_start
+same "grants after a reboot" 2000 "$(brim_grants 2000 0)"
 lokt_stop
 
 # ---- with a snapshot no file can be overwritten, so deleting the history would not help ----
