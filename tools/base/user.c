@@ -1,6 +1,7 @@
 /* See user.h. */
 #include "user.h"
 
+#include <grp.h>
 #include <inttypes.h>
 #include <pwd.h>
 #include <stdio.h>
@@ -18,6 +19,17 @@ void user_spell(char out[USER_TEXT], int64_t uid)
 		snprintf(out, USER_TEXT, "%s", user->pw_name);
 	else
 		snprintf(out, USER_TEXT, "%" PRId64, uid);
+	text_clean(out);
+}
+
+void group_spell(char out[USER_TEXT], int64_t gid)
+{
+	const struct group *group = gid >= 0 && gid < UINT32_MAX ? getgrgid((gid_t)gid) : NULL;
+
+	if (group)
+		snprintf(out, USER_TEXT, "%s", group->gr_name);
+	else
+		snprintf(out, USER_TEXT, "%" PRId64, gid);
 	text_clean(out);
 }
 

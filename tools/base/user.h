@@ -13,6 +13,9 @@ struct args;
  * a holder that has no label. */
 void user_spell(char out[USER_TEXT], int64_t uid);
 
+/* Writes the name of the group `gid`, cleaned, or the number if there is none. */
+void group_spell(char out[USER_TEXT], int64_t gid);
+
 /* Parses the value of --user: a user's name or number. Returns false after a usage error. */
 bool user_take(const struct args *args, const char *text, int64_t *uid);
 

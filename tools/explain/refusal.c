@@ -23,7 +23,6 @@
 #include "base/output.h"
 #include "client/mount/request.h"
 #include "client/setup/remount.h"
-#include "core/base/mount_advice.h"
 #include "base/spelling.h"
 
 #define DENIALS_MERGED_MS 1000 /* the log has one line for equal denials within this time */
@@ -292,11 +291,10 @@ static int permission_say(const struct mount *mount, enum deed deed, const char 
 	if (barred && stranger_say(mount, names))
 		return CODE_NOT_YOURS;
 	const char *reason = barred ? mount_reason(mount, names) : "";
-	const bool forbidden =
-		err == EACCES && !*reason && !*mount_reason(mount, "") && mount_is_forbidden(mount);
+	const bool unexplained = err == EACCES && !*reason && !*mount_reason(mount, "");
 
 	say("%s: not yours: %s%s", names, *reason ? reason : strerror(err),
-		str_if(forbidden, "; " ADVICE_SECURITY_MODULE));
+		unexplained ? str_opt("; ", mount_denial_cause(mount)) : "");
 	return CODE_NOT_YOURS;
 }
 

@@ -11,21 +11,32 @@
 #include "mount.h"
 #include "client/setup/mounts.h"
 
-int64_t uid_outside(int64_t uid)
+/* Translates an id by the table at `path`, which has the format of /proc/self/uid_map. */
+static int64_t id_outside(const char *path, int64_t id)
 {
-	FILE *map = fopen("/proc/self/uid_map", "re");
-	int64_t found = uid;
+	FILE *map = fopen(path, "re");
+	int64_t found = id;
 	char line[64], *at;
 
 	while (map && fgets(line, sizeof(line), map)) {
 		const int64_t inside = strtoll(line, &at, 10), outside = strtoll(at, &at, 10);
 
-		if (uid >= inside && uid - inside < strtoll(at, NULL, 10))
-			found = outside + (uid - inside);
+		if (id >= inside && id - inside < strtoll(at, NULL, 10))
+			found = outside + (id - inside);
 	}
 	if (map)
 		fclose(map);
 	return found;
+}
+
+int64_t uid_outside(int64_t uid)
+{
+	return id_outside("/proc/self/uid_map", uid);
+}
+
+int64_t gid_outside(int64_t gid)
+{
+	return id_outside("/proc/self/gid_map", gid);
 }
 
 /* /proc/self/mountinfo shows the uid of the mount's owner as the daemon sees it, and stat(2) shows it as this process sees

@@ -37,4 +37,7 @@ const cJSON *caller_lease(const struct caller *caller, const cJSON *status);
 /* Translates a uid of this user namespace to the uid outside it. Returns `uid` itself if it has no mapping. */
 int64_t uid_outside(int64_t uid);
 
+/* Does the same for a gid. */
+int64_t gid_outside(int64_t gid);
+
 #endif

@@ -25,6 +25,7 @@
 #include "client/setup/own_point.h"
 #include "client/setup/remount.h"
 #include "base/spelling.h"
+#include "base/user.h"
 
 #define ROOT_INODE 1
 
@@ -114,21 +115,40 @@ void mount_blindness_say(const struct mount *mount)
 			mount->root);
 }
 
-bool mount_is_forbidden(const struct mount *mount)
+/* Tells the owner of a private mount that their primary group is not `mounted`, with which they have mounted it. */
+static const char *group_advice(int64_t mounted)
+{
+	char theirs[USER_TEXT], ours[USER_TEXT];
+
+	group_spell(theirs, mounted);
+	group_spell(ours, gid_outside(getegid()));
+	return str(
+		"it was mounted with the primary group %s, but yours is now %s, as after newgrp or sg; "
+		"use the group %s again, or mount with -o allow_other",
+		theirs, ours, theirs);
+}
+
+/* Without allow_other, FUSE admits only a process that has both the user and the primary group of whoever mounted. */
+const char *mount_denial_cause(const struct mount *mount)
 {
 	struct mount_line mounted;
 	char parent[PATH_MAX];
 
-	if (!mounts_find(mount->root, &mounted))
-		return false;
-	const bool owns = (int64_t)mounted.owner == uid_outside(geteuid());
-
 	snprintf(parent, sizeof(parent), "%s", mount->root);
-	return (owns || mounted.allow_other) && access(dirname(parent), X_OK) == 0;
+	if (!mounts_find(mount->root, &mounted) || access(dirname(parent), X_OK) != 0)
+		return "";
+	if (mounted.allow_other)
+		return ADVICE_SECURITY_MODULE;
+	if (mounted.owner != uid_outside(geteuid()))
+		return "";
+	if (mounted.group != gid_outside(getegid()))
+		return group_advice(mounted.group);
+	return ADVICE_SECURITY_MODULE;
 }
 
 void mount_failure_say(const struct mount *mount, int err)
 {
+	const char *cause = err == EACCES ? mount_denial_cause(mount) : "";
 	char text[REMOUNT_TEXT];
 
 	if (err == ENOTCONN || err == ECONNABORTED) {
@@ -141,8 +161,8 @@ void mount_failure_say(const struct mount *mount, int err)
 		    "restart it with: %s --upgrade %s; or unmount it with: %s -uz %s",
 			mount->root, remount_program(mount->root), text, fusermount_find().command,
 			text);
-	} else if (err == EACCES && mount_is_forbidden(mount)) {
-		say("permission denied: %s; " ADVICE_SECURITY_MODULE, mount->root);
+	} else if (*cause) {
+		say("permission denied: %s; %s", mount->root, cause);
 	} else if (err == EACCES && mounts_in_container()) {
 		say("permission denied: %s was mounted without -o allow_other, so only its owner can use it, or you may not enter a parent directory; run this container as the mount's owner "
 		    "(rootless Podman: --userns=keep-id, and no -u)",

@@ -80,9 +80,10 @@ char *mount_summary(const struct mount *mount);
 /* Returns that text as an object, which the caller deletes. NULL with errno set. */
 cJSON *mount_summary_read(const struct mount *mount);
 
-/* Call it after an EACCES that the daemon has not explained. Returns true if a security module is the likely cause, because the
- * mount's options admit the caller, and the caller may enter the directory above it. */
-bool mount_is_forbidden(const struct mount *mount);
+/* Call it after an EACCES that the daemon has not explained. Returns the likely cause with its remedy, which is the caller's
+ * primary group or a security module. Returns "" if the mount is another user's, or the caller may not enter the directory above
+ * it. The text lasts as those of str() do. */
+const char *mount_denial_cause(const struct mount *mount);
 
 /* Prints the status as the mount has it. Returns 0 or an errno. */
 int mount_status_copy(const struct mount *mount, const char *name);

@@ -18,7 +18,6 @@
 #include "client/setup/remount.h"
 #include "client/setup/setup.h"
 #include "client/mount/timed_call.h"
-#include "core/base/mount_advice.h"
 
 #define SLOW_MS 250
 
@@ -103,6 +102,7 @@ static char *status_slurp(const void *data)
 static void answer_refused(struct doctor *doctor, int err)
 {
 	const char *root = doctor->mount.root;
+	const char *cause = err == EACCES ? mount_denial_cause(&doctor->mount) : "";
 	char todo[FINDING_TEXT], word[WORD_QUOTED];
 
 	if (err == ETIMEDOUT) {
@@ -128,9 +128,8 @@ static void answer_refused(struct doctor *doctor, int err)
 			fusermount_find().command, word);
 		doctor_add(doctor, LEVEL_FAIL, "answer", todo,
 			"%.200s fails: its server keeps crashing", root);
-	} else if (err == EACCES && mount_is_forbidden(&doctor->mount)) {
-		doctor_add(doctor, LEVEL_FAIL, "answer", ADVICE_SECURITY_MODULE,
-			"permission denied: %.200s", root);
+	} else if (*cause) {
+		doctor_add(doctor, LEVEL_FAIL, "answer", cause, "permission denied: %.200s", root);
 	} else if (err == EACCES || err == EPERM) {
 		doctor_add(doctor, LEVEL_FAIL, "answer",
 			"run this as that user, or mount with -o allow_other",
