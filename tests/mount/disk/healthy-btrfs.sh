@@ -1,0 +1,110 @@
+#!/usr/bin/env bash
+# suites: once extra long
+# A Btrfs that keeps two copies of its data needs checksums to tell which one is good, so the log's files keep theirs there. That
+# also holds for a state of 0.13.0, which turned them off, and after a conversion.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/brim-lib.sh" || exit 1
+
+need btrfs chattr lsattr losetup
+marking=$(brim_release 0.13.0) || exit
+loops=()
+trap 'brim_writer_stop; mirror_detach' EXIT
+
+# mirror_attach IMAGE…: gives each image a loop device, and mounts them as one file system. A single one is mounted degraded.
+mirror_attach() {
+	local image options=degraded
+	for image; do loops+=("$(losetup -f --show "$image")") || skip "no loop device is free"; done
+	(($# == 1)) || options=device=${loops[1]}
+	mount -o "$options" "${loops[0]}" "$T/fs" || skip "no mirror can be mounted here"
+}
+
+mirror_detach() {
+	((${#loops[@]} > 0)) || return 0
+	wait_until 10 umount "$T/fs"
+	btrfs device scan -u "${loops[@]}" &>/dev/null
+	losetup -d "${loops[@]}"
+	loops=()
+}
+
+# copy_spoil NUMBER TEXT: overwrites the first or second copy of TEXT in the image, which is not mounted.
+copy_spoil() {
+	local at
+	at=$(grep -aboF -e "$2" "$T/image" | sed -n "$1s/:.*//p")
+	[ -n "$at" ] || fail "the image has no copy $1 of $2"
+	printf spoiled | dd of="$T/image" bs=1 seek="$at" conv=notrunc status=none
+}
+
+# ---- RAID1 on a state of 0.13.0: a lease is taken while one disk is away, and a scrub follows ----
+truncate -s 320M a b
+mkfs.btrfs -q -d raid1 -m raid1 a b &>/dev/null || skip "no mirror can be made here"
+mirror_attach a b
+LOKTFS=$marking/loktfs lokt_start
+same "grants of 0.13.0" 100 "$(brim_grants 100 0)"
+same "the marks of 0.13.0" CCCC "$(brim_marks)"
+lib_brim_upgrade "$LOKTFS"
+same "the marks after the upgrade" "" "$(brim_marks)"
+lokt_stop
+mirror_detach
+mirror_attach a
+lokt_start
+check "a lease" "$LOKT" --mount "$M" lock db 30d
+lokt_stop
+mirror_detach
+mirror_attach a b
+btrfs scrub start -B "$T/fs" >/dev/null
+mirror_detach
+# Btrfs would read from either disk, so the one that was away has to be right on its own.
+mirror_attach b
+lokt_start
+check "the lease on the disk that was away" state_is db held
+lokt_stop
+mirror_detach
+
+# ---- DUP with one bad block, in either copy ----
+for copy in 1 2; do
+	brim_make btrfs-dup
+	lokt_start
+	same "grants before the lease" 100 "$(brim_grants 100 0)"
+	check "a lease" "$LOKT" --mount "$M" lock db 30d --reason needle-in-the-log
+	lokt_stop
+	check "the unmount" wait_until 10 umount "$T/fs"
+	copy_spoil $copy needle-in-the-log
+	check "the mount" lib_brim_mount
+	btrfs scrub start -B "$T/fs" >/dev/null
+	same "the good copies after a scrub" 2 "$(sync -f "$T/fs" && grep -aoF needle-in-the-log "$T/image" | wc -l)"
+	lokt_start
+	check "the lease after damage to copy $copy" state_is db held
+	lokt_stop
+done
+
+# ---- a full mirror refuses locks, keeps its history, and recovers ----
+lokt_start
+same "grants for a history" 15000 "$(brim_grants 15000 0)"
+brim_fill
+brim_writer_start
+within "grants on the full mirror" 0 19999 "$(brim_grants 20000 8)"
+same "the history that is lost" 0 "$(brim_metric dropped_bytes_total)"
+brim_empty
+same "grants with room again" 10 "$(brim_grants 10 100)"
+same "the marks with room again" "" "$(brim_marks)"
+check "the log's chain" "$LOKT" --mount "$M" audit verify
+lokt_stop
+
+# ---- a conversion while the daemon runs ----
+brim_make btrfs
+lokt_start
+same "the marks with one copy" CCCC "$(brim_marks)"
+check "the conversion" btrfs balance start -dconvert=dup "$T/fs"
+check "the marks go" wait_until 60 eval '[ "$(brim_grants 1 0)$(brim_marks)" = 1 ]'
+lokt_stop
+
+# ---- the marks that the admin has asked for stay, and the reserve is not made again and again ----
+brim_make btrfs-dup
+mkdir -m 700 "$S" && chattr +C "$S"
+lokt_start
+exec 7<"$S/reserve.1"
+same "grants in a marked directory" 1000 "$(brim_grants 1000 0)"
+same "the marks there" CCCC "$(brim_marks)"
+check "the reserve is the same file" test /dev/fd/7 -ef "$S/reserve.1"
+exec 7<&-
+lokt_stop
