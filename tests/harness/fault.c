@@ -1,9 +1,8 @@
 /* lokt-fault.so, for LD_PRELOAD: a disk and clocks that fail as the file $LOKT_FAULT says, which may be
- * written over at any time. It has ten numbers of twelve characters: what writing a file fails with,
+ * written over at any time. It has nine numbers of twelve characters: what writing a file fails with,
  * what syncing does, what reading does (an errno, or 0), by how many seconds the wall clock and
  * CLOCK_BOOTTIME are off, what listing a directory fails with, 1 if freeing a deleted file of the log
- * hangs, the inode of a file with an unreadable block of 4 KiB, that block's number in the file, and
- * what pwrite(2) fails with if it appends to a file that is not empty.
+ * hangs, the inode of a file with an unreadable block of 4 KiB, and that block's number in the file.
  * Those at the end may be left out, and whoever has no such file is left alone.
  * CLOCK_MONOTONIC stands still while the file $LOKT_STILL exists. */
 #include <dirent.h>
@@ -31,7 +30,6 @@ enum fault {
 	FAULT_FREE,
 	FAULT_INODE,
 	FAULT_BLOCK,
-	FAULT_APPEND,
 	FAULTS
 };
 
@@ -73,10 +71,6 @@ ssize_t write(int fd, const void *data, size_t len)
 
 ssize_t pwrite(int fd, const void *data, size_t len, off_t offset)
 {
-	struct stat st;
-
-	if (offset > 0 && fstat(fd, &st) == 0 && offset == st.st_size && fails(fd, FAULT_APPEND))
-		return -1;
 	return fails(fd, FAULT_WRITE) ? -1 : syscall(SYS_pwrite64, fd, data, len, offset);
 }
 

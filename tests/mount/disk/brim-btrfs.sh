@@ -61,10 +61,29 @@ same "a few grants of 0.12.0" 1000 "$(brim_grants 1000 0)"
 lib_brim_upgrade "$LOKTFS"
 brim_fill
 brim_writer_start
-same "grants right after the upgrade" 2000 "$(brim_grants 2000 0)"
+# Btrfs keeps the short new file in its metadata, so the first line fails: see reserve.h.
+same "grants right after the upgrade" 2000 "$(brim_grants 2000 1)"
 brim_cut
 brim_writer_start
 same "grants after a reboot" 2000 "$(brim_grants 2000 0)"
+lokt_stop
+
+# ---- the reserve is used up, and a deletion has freed just enough for an empty reserve file ----
+brim_make btrfs
+lokt_start
+same "grants for a file that is not short" 100 "$(brim_grants 100 0)"
+brim_fill
+brim_writer_start
+check "the reserve is used up" wait_until 60 eval 'brim_grants 50 0 >/dev/null; [ ! -e "$S/reserve.2" ]'
+brim_empty
+: >"$S/reserve.1" && chattr +C "$S/reserve.1" && fallocate -n -l 256K "$S/reserve.1" || fail "cannot make the empty file"
+exec 7<"$S/reserve.1"
+brim_fill
+brim_writer_start
+sleep 1 # the writer takes the last blocks, which would hide the fault
+check "the log takes the file" wait_until 60 eval 'brim_grants 50 0 >/dev/null; [ ! /dev/fd/7 -ef "$S/reserve.1" ]'
+check "it continues there" test /dev/fd/7 -ef "$(lib_stored | tail -n 1)"
+exec 7<&-
 lokt_stop
 
 # ---- with a snapshot no file can be overwritten, so deleting the history would not help ----

@@ -26,12 +26,14 @@ mirror_detach() {
 	loops=()
 }
 
-# copy_spoil NUMBER TEXT: overwrites the first or second copy of TEXT in the image, which is not mounted.
+# copy_spoil 1|2 TEXT: overwrites TEXT in the first or second copy of the image's data. Each copy may also have it in freed blocks.
 copy_spoil() {
-	local at
-	at=$(grep -aboF -e "$2" "$T/image" | sed -n "$1s/:.*//p")
-	[ -n "$at" ] || fail "the image has no copy $1 of $2"
-	printf spoiled | dd of="$T/image" bs=1 seek="$at" conv=notrunc status=none
+	local all at
+	mapfile -t all < <(grep -aboF -e "$2" "$T/image" | cut -d : -f 1)
+	local each=$((${#all[@]} / 2))
+	for at in "${all[@]:($1 - 1) * each:each}"; do
+		printf spoiled | dd of="$T/image" bs=1 seek="$at" conv=notrunc status=none
+	done
 }
 
 # ---- RAID1 on a state of 0.13.0: a lease is taken while one disk is away, and a scrub follows ----
@@ -51,7 +53,7 @@ check "a lease" "$LOKT" --mount "$M" lock db 30d
 lokt_stop
 mirror_detach
 mirror_attach a b
-btrfs scrub start -B "$T/fs" >/dev/null
+btrfs scrub start -B "$T/fs" &>/dev/null
 mirror_detach
 # Btrfs would read from either disk, so the one that was away has to be right on its own.
 mirror_attach b
@@ -70,8 +72,7 @@ for copy in 1 2; do
 	check "the unmount" wait_until 10 umount "$T/fs"
 	copy_spoil $copy needle-in-the-log
 	check "the mount" lib_brim_mount
-	btrfs scrub start -B "$T/fs" >/dev/null
-	same "the good copies after a scrub" 2 "$(sync -f "$T/fs" && grep -aoF needle-in-the-log "$T/image" | wc -l)"
+	check "a scrub finds and repairs it" eval 'btrfs scrub start -B -R "$T/fs" | grep -E "^\s*corrected_errors: [1-9]"'
 	lokt_start
 	check "the lease after damage to copy $copy" state_is db held
 	lokt_stop
