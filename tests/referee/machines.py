@@ -65,7 +65,7 @@ class Lab:
         self.env = {"PATH": f"{self.bin}:/usr/bin:/bin", "HOME": str(folder), "TZ": "UTC", "LOKT_FAULT": str(folder / "clock"),
                     "LD_PRELOAD": f"{self.bin}/lokt-fault.so:{os.environ.get('LD_PRELOAD', '')}"}
         self.wall = self.uptime = 0  # the seconds by which the time of day and the daemons' CLOCK_BOOTTIME are ahead
-        self.boot()
+        self.boot_show(uuid.uuid4())
         servers.command("mount", "--bind", str(folder / "boot_id"), "/proc/sys/kernel/random/boot_id")
         self.etcd = self.etcd_start() if cluster else None
 
@@ -74,8 +74,9 @@ class Lab:
         with open(os.open(path, os.O_WRONLY | os.O_CREAT, 0o644), "w") as file:
             file.write("".join(f"{number:12}" for number in (error, 0, 0, self.wall, uptime)))
 
-    def boot(self):
-        (self.folder / "boot_id").write_text(f"{uuid.uuid4()}\n")
+    def boot_show(self, boot_id):
+        """Sets the boot id that the next daemon or server reads."""
+        (self.folder / "boot_id").write_text(f"{boot_id}\n")
 
     def etcd_start(self):
         member = servers.Member("e", str(self.folder / "etcd"), free_url(), {"e": free_url()})
@@ -89,6 +90,7 @@ class Host:
 
     def __init__(self, lab, folder, options, old_kernel):
         self.lab, self.folder, self.point, self.mark = lab, folder, folder / "mount", str(folder)
+        self.boot_id = uuid.uuid4()
         self.options = f"state={folder}/state,allow_other{options}"
         self.env = lab.env | {"LD_PRELOAD": f"{lab.bin}/lokt-referee.so:{lab.env['LD_PRELOAD']}", "LOKT_FAULT": f"{folder}/faults",
                               "LOKT_SYNCED": f"{folder}/synced", "REFEREE_MARK": self.mark}
@@ -103,6 +105,7 @@ class Host:
         self.lab.faults_write(self.folder / "faults", error, self.lab.uptime)
 
     def start(self):
+        self.lab.boot_show(self.boot_id)
         with open(self.folder / "daemon.log", "ab") as log:
             self.daemon = servers.mount_start([f"{self.lab.bin}/loktfs"], self.options, str(self.point), log, env=self.env)
         self.await_serving()
@@ -127,6 +130,7 @@ class Host:
 
     def server_crash(self):
         old = self.server()
+        self.lab.boot_show(self.boot_id)
         os.kill(old, signal.SIGKILL)
         until("another server answers", lambda: self.server() != old)
         self.await_serving()
@@ -167,6 +171,10 @@ class Host:
             note = self.folder / "synced" / str(path.stat().st_ino)
             sizes[path] = note.stat().st_size if note.exists() else 0
         return {path: size for path, size in sizes.items() if size < path.stat().st_size}
+
+    def reboot(self):
+        """The daemon's next start is in a new boot."""
+        self.boot_id = uuid.uuid4()
 
     def power_off(self):
         """Waits until the log is synced, if that happens. Then it kills the daemon, and drops what the disk has not got."""

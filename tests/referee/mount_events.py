@@ -93,8 +93,31 @@ def power(story, _judge):
     story.random.choice(ways)(story, job)
     story.note("the power fails")
     host.power_off()
-    story.lab.boot()
+    host.reboot()
     return start_after_kill(story, host)
+
+
+def reboot(story, judge):
+    """A host of a cluster loses its power under a job with --grace. Once it is back, that run is trouble, while its lease stays."""
+    jobs = [job for job in story.jobs if not job.busy and not job.freezes]
+    if not jobs or not story.lab.etcd:
+        return False
+    job = story.random.choice(jobs)
+    run = story.start(job, job_events.user_of(story, job), job_events.HANG, ["--grace", "1h"])
+    for other in running(story, run.host):
+        if other is not job:
+            (job_events.finish if job_events.hangs(other) else job_events.agent_end)(story, other)
+    story.note(f"{run.host.folder.name} loses its power, and boots again")
+    run.host.stop(crash=True)
+    story.kill(run)
+    story.session_end(run.host)
+    run.host.reboot()
+    run.host.start()
+    job.fail(run.user)
+    judge.look(story, "reboot")
+    if not story.host().held(job.name):
+        raise RuntimeError(f"the lease of {job.name} has ended with the reboot")
+    return story.killed(job)
 
 
 def read_only(story, judge):
@@ -132,4 +155,4 @@ def move(story, _judge):
 
 
 PLAIN = {server_crash: 2, thaw_all: 20}
-WEIGHTS = PLAIN | {freeze_all: 2, future: 1, restart: 2, all_killed: 1, power: 2, read_only: 1, move: 1}
+WEIGHTS = PLAIN | {freeze_all: 2, future: 1, restart: 2, all_killed: 1, power: 2, reboot: 2, read_only: 1, move: 1}

@@ -2,6 +2,7 @@
 #include "change.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -74,6 +75,24 @@ static void acks_print(const char *name, int64_t asked, const cJSON *before, con
 		printf("%s is not in trouble\n", name);
 	else
 		printf("%s (%s) is not in trouble\n", name, user);
+}
+
+/* Says how to end the trouble of a run whose host has rebooted, since --ack has no effect on it while it has the lock. */
+static void lost_runs_say(const struct mount *mount, const char *name, const cJSON *after)
+{
+	cJSON *status = mount_status(mount, name);
+
+	fflush(stdout);
+	json_each(holder, status, "holders")
+		if (json_true(holder, "rebooted") &&
+			json_true(
+				records_find(after, name, json_int(holder, "uid", -1)), "trouble"))
+			say("--ack cannot end the trouble of %s while its lost run has the lock; "
+			    "if %s is a copy of a machine that is cut off, the job still runs there; "
+			    "otherwise free the lock, and then repeat --ack: %s unlock %s --force --token %" PRId64,
+				name, json_text(holder, "host"), advice_lokt(), name,
+				json_int(holder, "token", 0));
+	cJSON_Delete(status);
 }
 
 /* Prints the result of --forget: which users' jobs were forgotten, and which are still watched. Which users it affects
@@ -155,10 +174,12 @@ static int name_change(const struct job_change *change, const struct mount *moun
 	/* Remove the saved output after ENOENT too, since an admin may have forgotten the job already. */
 	if (!change->ack && own && (err == 0 || err == ENOENT))
 		free(timed_call(lines_forget, &(struct forgotten_job){mount, name}));
-	if (err == 0 && change->ack)
+	if (err == 0 && change->ack) {
 		acks_print(name, change->uid, before, after);
-	else if (err == 0)
+		lost_runs_say(mount, name, after);
+	} else if (err == 0) {
 		forgotten_print(name, before, after);
+	}
 	cJSON_Delete(before);
 	cJSON_Delete(after);
 	return err ? refusal_explain(change, mount, name, err) : CODE_OK;

@@ -127,6 +127,21 @@ static void declarations_add(struct job_rows *rows, const cJSON *records)
 	qsort(rows->all, rows->count, sizeof(*rows->all), name_compare);
 }
 
+/* Stores the status of the row's lock. A lost run will never report an outcome, so the job is no longer ok. */
+static void row_lock_set(struct job_row *row, const cJSON *lock)
+{
+	const bool of_all_users = !row->watch || json_true(row->record, "declared");
+
+	row->lock = lock_of(lock);
+	json_each(holder, lock, "holders")
+		if (json_true(holder, "rebooted") &&
+			(of_all_users ||
+				json_int(holder, "uid", -1) == json_int(row->record, "uid", 0)))
+			row->lost = holder;
+	if (row->lost && row->health != HEALTH_OVERDUE && row->health != HEALTH_FAILED)
+		row->health = HEALTH_UNTOLD;
+}
+
 /* Stores the status `lock` in each row with that lock's name, or adds a row if there is none. Only the first `sorted`
  * rows are searched; they must be sorted by name. */
 static void lock_add(struct job_rows *rows, size_t sorted, const cJSON *lock)
@@ -136,13 +151,13 @@ static void lock_add(struct job_rows *rows, size_t sorted, const cJSON *lock)
 
 	if (!row) {
 		rows->all[rows->count] = key;
-		rows->all[rows->count++].lock = lock_of(lock);
+		row_lock_set(&rows->all[rows->count++], lock);
 		return;
 	}
 	while (row > rows->all && name_compare(row - 1, &key) == 0)
 		row--;
 	for (; row < rows->all + sorted && name_compare(row, &key) == 0; row++)
-		row->lock = lock_of(lock);
+		row_lock_set(row, lock);
 }
 
 static int row_compare(const void *left, const void *right)

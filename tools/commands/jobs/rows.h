@@ -41,6 +41,8 @@ struct job_row {
 	const cJSON *last; /* the job's last run, from its record; NULL: none */
 	/* The status of the job's lock. If the lock is not in use, only its member `freeze` is filled in. */
 	struct lock_view lock;
+	/* The holder that is a run of this job with --grace, and whose host has rebooted since; NULL: none. */
+	const cJSON *lost;
 	/* Who acknowledged the job's trouble with --ack, and when; NULL if no acknowledgement is in force. */
 	const cJSON *acked;
 	/* A letter for each recent run, oldest first: s succeeded, f failed, u had no exit code. */
