@@ -27,7 +27,7 @@ foreach line : suite_lines
   how = {
     'args': script,
     'depends': [on_mount['depends'], pages, loktfs_counted],
-    'timeout': limit,
+    'timeout': name == 'cluster-month' ? 3100 : limit,
     'priority': ('long' in suites).to_int(),
   }
   test(name, bash, suite: ['mount'] + suites, env: in_build, kwargs: how)

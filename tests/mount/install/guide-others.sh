@@ -93,7 +93,7 @@ gives 0 0 "lokt unfreeze 'prod-*'"
 ran_is "the holidays" "hotfix deploy"
 
 # ---- reboots: the same label of another user is another lease ----
-turn=$(sed -n 's/%H/web1/; s/^ExecStart=\(lokt lock \)/\1/p' "$lib_tree/examples/reboots/lokt-reboot.service")
+turn=$(sed -n 's/^\tturn lock \(.*--wait .*\) &&$/lokt lock reboot --owner web1 \1/p' "$lib_tree/examples/reboots/lokt-reboot")
 check "ada's turn" as "$ada" sh -c "$turn"
 waits 1 "$bob" "$turn && systemctl reboot"
 refute "bob ends ada's turn" as "$bob" lokt unlock reboot --owner web1

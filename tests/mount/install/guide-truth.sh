@@ -226,7 +226,7 @@ latest() {
 # A host never comes back from its reboot, and the second host retires it.
 reboots() {
 	local turn
-	turn=$(sed -n 's/^ExecStart=\(lokt lock \)/\1/p' "$lib_tree/examples/reboots/lokt-reboot.service")
+	turn=$(sed -n 's/^\tturn lock \(.*--wait .*\) &&$/lokt lock reboot --owner %H \1/p' "$lib_tree/examples/reboots/lokt-reboot")
 	check "the first turn" by "$ada" "${turn/\%H/one}"
 	check "the same host again" by "$ada" "${turn/\%H/one}"
 	same "the days of its lease" 30 "$(status reboot '.holder.ttl_ms / 86400000')"
