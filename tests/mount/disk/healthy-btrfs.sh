@@ -97,6 +97,21 @@ lokt_start
 same "the marks with one copy" CCCC "$(brim_marks)"
 check "the conversion" btrfs balance start -dconvert=dup "$T/fs"
 check "the marks go" wait_until 60 eval '[ "$(brim_grants 1 0)$(brim_marks)" = 1 ]'
+check "the conversion back" btrfs balance start -f -dconvert=single "$T/fs"
+check "the marks return" wait_until 60 eval '[ "$(brim_grants 1 0)$(brim_marks)" = 1CCCC ] || ! sleep 0.2'
+lokt_stop
+
+# ---- a mirror that was full under 0.13.0 loses its marks once it has room ----
+brim_make btrfs-dup
+LOKTFS=$marking/loktfs lokt_start
+same "grants before the disk fills" 3000 "$(brim_grants 3000 0)"
+lokt_stop
+brim_fill
+lokt_start
+same "grants in marked files" 4000 "$(brim_grants 4000 0)"
+brim_empty
+same "a grant with room" 1 "$(brim_grants 1 0)"
+same "the marks with room" "" "$(brim_marks)"
 lokt_stop
 
 # ---- the marks that the admin has asked for stay, and the reserve is not made again and again ----

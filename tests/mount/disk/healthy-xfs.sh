@@ -27,6 +27,27 @@ done
 brim_leave $((22 << 20))
 same "grants with 22M free" 3000 "$(brim_grants 3000 0)"
 same "the metric with 22M free" 0 "$(brim_metric disk_full)"
+
+# ---- it gets one when there is plenty of room, and keeps it while its own growth fills the disk ----
+rm "$T"/fs/ballast.*
+check "the runway comes" wait_until 60 eval '[ "$(brim_grants 1 0)" = 1 ] && (($(newest_mib) >= 16)) || ! sleep 1'
+for kib in 1000 400 200 100 50; do
+	brim_leave $(((24 << 20) + (kib << 10)))
+	same "grants with ${kib}K over 24M free" 400 "$(brim_grants 400 0)"
+	within "the MiB of the newest file after them" 16 18 "$(newest_mib)"
+	rm "$T"/fs/ballast.*
+	same "a grant with room" 1 "$(brim_grants 1 0)"
+done
+
+# ---- a runway that is mostly used is renewed, also by the next daemon ----
+brim_leave $((10 << 20))
+same "grants on the runway" 15000 "$(brim_grants 15000 0)"
+lokt_stop
+rm "$T"/fs/ballast.*
+brim_leave $((80 << 20))
+lokt_start audit_max=1M
+same "a grant after that" 1 "$(brim_grants 1 0)"
+within "the MiB of the next file" 16 18 "$(newest_mib)"
 lokt_stop
 
 # ---- twenty mounts that were each used once ----

@@ -124,7 +124,7 @@ static const char *group_advice(int64_t mounted)
 	group_spell(ours, gid_outside(getegid()));
 	return str(
 		"it was mounted with the primary group %s, but yours is now %s, as after newgrp or sg; "
-		"use the group %s again, or mount with -o allow_other",
+		"open the mount to all users with -o allow_other, or return to that group: newgrp %s",
 		theirs, ours, theirs);
 }
 
