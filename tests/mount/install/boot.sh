@@ -121,6 +121,9 @@ same "its unit" "active enabled" "$(inside systemctl is-active "$unit") $(inside
 check "a lease" as_nobody lokt lock --mount "$odd" x
 check "its end" inside lokt unmount "$odd"
 same "its unit" "inactive disabled" "$(inside systemctl is-active "$unit") $(inside systemctl is-enabled "$unit")"
+said=$(inside lokt mount "$odd" -o "lease_ttl=7m,state=/var/lib/$name" 2>&1) || fail "no remount: $said"
+refute "a remount by the unit calls bg left out" grep "left out" <<<"$said"
+check "the end of the remount" inside lokt unmount "$odd"
 check "another mount" inside lokt mount "$odd"
 is "$odd" '.locks[0].holder.ttl_ms == 420000' || fail "the lease is gone"
 check "its end" inside lokt unmount "$odd"

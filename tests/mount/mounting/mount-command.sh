@@ -149,6 +149,7 @@ chown 0 "$M"
 lokt_start lease_ttl=9m,restored
 code 0 lock kept 1h
 code 0 mount "$M" -o lease_ttl=9m
+refute "a full list of options gets a second line" grep "It keeps" "$T/said"
 lokt_slay
 code 0 mount "$M"
 lokt_started

@@ -18,6 +18,8 @@
 #include "client/setup/own_point.h"
 #include "client/setup/remount.h"
 #include "client/setup/setup.h"
+#include "own_systemd.h"
+#include "service.h"
 
 /* The exit code of `loktfs --options` if it has used no saved options. See loktfs(8). */
 #define NOT_NOTED 3
@@ -101,6 +103,21 @@ static int code_of(int asked)
 							  : CODE_ERROR;
 }
 
+/* Writes to launch::unnamed the options of the running mount that `wanted` lacks, but for those that Lokt adds by itself. */
+static void unnamed_find(struct launch *launch, const char *wanted)
+{
+	*launch->unnamed = '\0';
+	for (const char *at = launch->options; *at; at += *at == ',') {
+		const size_t len = strcspn(at, ",");
+
+		if (!options_have(wanted, at, len) &&
+			!options_have("state,bg,allow_other,fsname", at, strcspn(at, ",=")))
+			text_append(launch->unnamed, sizeof(launch->unnamed), "%s%.*s",
+				*launch->unnamed ? "," : "", (int)len, at);
+		at += len;
+	}
+}
+
 /* Reads the options of a running mount into launch::options, and checks that they include those of -o. Returns an exit
  * code. */
 static int serving_prepare(struct launch *launch)
@@ -126,6 +143,8 @@ static int serving_prepare(struct launch *launch)
 		}
 		at += len;
 	}
+	if (code == CODE_OK && launch->wanted)
+		unnamed_find(launch, wanted);
 	return code;
 }
 
@@ -197,6 +216,15 @@ static bool novelty_check(const struct launch *launch, const char *had)
 	return false;
 }
 
+/* Returns true if the unit that is going to run the mount adds the option bg. The system's unit runs each mount for all users,
+ * and a user's own unit adds it for a cluster. */
+static bool unit_adds_bg(const struct launch *launch)
+{
+	if (service_is_possible(launch->point))
+		return options_have(launch->options, "allow_other", strlen("allow_other"));
+	return strstr(launch->options, ",cluster=") && own_systemd_is_usable();
+}
+
 /* Warns about the earlier options `had` that the new mount changes or leaves out. `noted` is false if no options were
  * saved. In that case, unless -o was given, this warns if an older loktfs has used the state directory. */
 static void losses_say(const struct launch *launch, const char *had, bool noted)
@@ -204,7 +232,8 @@ static void losses_say(const struct launch *launch, const char *had, bool noted)
 	char lost[LAUNCH_OPTIONS] = "";
 
 	for (const char *at = had + strcspn(had, ","); *at++ == ','; at += strcspn(at, ","))
-		if (!options_have(launch->options, at, strcspn(at, ",")))
+		if (!options_have(launch->options, at, strcspn(at, ",")) &&
+			!(options_have("bg", at, strcspn(at, ",")) && unit_adds_bg(launch)))
 			text_append(lost, sizeof(lost), "%s%.*s", *lost ? "," : "",
 				(int)strcspn(at, ",="), at);
 	if (*lost)

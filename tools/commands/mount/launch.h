@@ -25,6 +25,8 @@ struct launch {
 	bool allow_other; /* true if the existing mount has the option allow_other */
 	/* The options for `loktfs -o`, separated by commas, with state= first. launch_prepare() sets them. */
 	char options[LAUNCH_OPTIONS];
+	/* The options that a running mount has although -o does not name them, separated by commas. */
+	char unnamed[LAUNCH_OPTIONS];
 	bool known; /* true once launch_prepare() has settled the options for a new mount */
 	/* True if launch_prepare() has found no record of the previous mount's options, as after a purge of the package. */
 	bool unnoted;

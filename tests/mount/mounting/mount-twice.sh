@@ -1,0 +1,45 @@
+#!/usr/bin/env bash
+# suites: checked first
+# The tasks with which a configuration tool sets Lokt up can run a second time, and while an image is built.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+
+export LOKT_MOUNT=$M
+check "the first run" install -d -m 755 "$M"
+code 0 mount "$M" -o "state=$S,ttl=10m,lease_ttl=1h,bg"
+lokt_started
+
+# ---- the mount point keeps its mode ----
+check "the second run" install -d -m 755 "$M"
+check "chmod 755" chmod 755 "$M"
+same "the root's mode" 555 "$(stat -c %a "$M")"
+for mode in 555 775 700 1755; do
+	refute "chmod $mode" chmod $mode "$M"
+done
+refute "chmod 755 of a folder in the mount" chmod 755 "$L"
+
+# ---- an option that was dropped from -o is named ----
+# again OPTIONS: prints the standard output of a second lokt mount, without its first line.
+again() {
+	"$LOKT" mount "$M" ${1:+-o "$1"} >out 2>err || fail "-o $1 fails: $(<err)"
+	same "the first line" "Lokt already serves" "$(head -n 1 out | cut -d ' ' -f 1-3)"
+	same "what cron would mail" "" "$(<err)"
+	sed 1d out
+}
+same "without -o" "" "$(again '')"
+same "with all options" "" "$(again ttl=10m,lease_ttl=1h)"
+same "without ttl=" "It keeps these options, which -o does not name: ttl=10m" "$(again lease_ttl=1h)"
+lokt_stop
+
+# ---- where systemd is installed but does not run, root is told to enable the unit ----
+is_root && [ ! -d /run/systemd/system ] && command -v systemctl >/dev/null || exit 0
+mkdir image
+code 1 mount --boot "$M" -o "state=$S"
+lokt_started
+told '"AT BOOT" in loktfs(8)'
+refute "the advice drops the options" grep 'systemctl enable' said
+code 1 mount --boot "$M"
+told "systemctl enable"
+install -D -m 644 "$LOKT_BUILD"/tools/share/loktfs@.service -t image/usr/lib/systemd/system
+check "that command" sh -c "$(sed -n "s|.*: systemctl enable|systemctl --root image enable|p" said)"
+check "the unit starts at boot" test -L "image/etc/systemd/system/multi-user.target.wants/loktfs@$(systemd-escape -p "$M").service"
+lokt_stop
