@@ -272,10 +272,11 @@ static bool own_say(const struct wish *wish)
 		found = lease && (*wish->label || !host_is_other(&wish->mount, lease));
 		if (found) {
 			say("%s is already %s; %s it with: %s %s %s%s", name, holder_text(lease),
-				wish->request.reenter  ? "--reenter needs the same names and mode, "
-							 "slots and take; release"
-					: *wish->label ? "add --reenter, or renew"
-						       : "renew",
+				wish->request.reenter ? "--reenter needs the same names and mode, "
+							"slots and take; release"
+					: *wish->label
+					? "only for a repeat of the same job, add --reenter, or renew"
+					: "renew",
 				advice_lokt(), wish->request.reenter ? "unlock" : "renew", name,
 				lease_terms_text(wish->request.reenter ? DURATION_UNSET
 								       : wish->request.ttl_ms,

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "client/cluster.h"
+#include "client/hold.h"
 #include "base/duration.h"
 #include "base/json.h"
 #include "client/mount/caller.h"
@@ -99,12 +100,13 @@ static bool is_granted(const cJSON *status, const struct request *request, pid_t
 
 /* Returns true if guard would accept --under-lease with this request, and would then not wait for the user's own lease. It refuses
  * that flag beside --every, --latest and --overdue-after, and beside --grace and --no-fork, which both turn off the TTL. */
-static bool fits_under_lease(const struct request *request)
+static bool fits_under_lease(const struct request *request, const cJSON *lease)
 {
 	const bool refused = request->every_ms || request->latest || request->overdue_ms ||
 		request->ttl_ms == DURATION_NONE;
 
-	return !refused && !request->shared && !strchr(request->names, '+');
+	return !refused && !request->shared && !strchr(request->names, '+') &&
+		holder_suits(lease, request);
 }
 
 /* Prints "NAME is `text`; waiting". If the user's own lease is in the way, it also says how to release, renew or use that. */
@@ -123,12 +125,13 @@ static void notice_say(
 		return;
 	}
 	if (waiting->deed == DEED_LEASE && !request->reenter && *request->owner)
-		say("%s is %s; waiting for the lease of your own label %s%s; to renew that one instead, add --reenter",
+		say("%s is %s; waiting for the lease of your own label %s%s; "
+		    "give each job a label of its own; only if this is a repeat of the job that took the lease, add --reenter",
 			name, text, caller.owner, place);
 	else
 		say("%s is %s; waiting for your own lease%s; release it with: %s unlock %s%s", name,
 			text, place, advice_lokt(), name, str_opt(" --owner ", request->owner));
-	if (waiting->deed == DEED_HOLD && fits_under_lease(request))
+	if (waiting->deed == DEED_HOLD && fits_under_lease(request, own))
 		say("to run under that lease instead, give guard these flags: --under-lease --close --owner %s",
 			json_text(own, "owner"));
 }

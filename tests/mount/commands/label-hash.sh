@@ -27,7 +27,7 @@ same "a label that fits" "$full" "$(status x .holder.owner)"
 # ---- the two spellings of the environment's label find each other's lease ----
 export LOKT_OWNER=$full-41
 code 2 lock x
-told "add --reenter, or renew it with: lokt renew x --owner $full"
+told "only for a repeat of the same job, add --reenter, or renew it with: lokt renew x --owner $full"
 code 0 lock x --reenter
 code 0 guard x --under-lease --try -- true
 code 2 why x

@@ -22,7 +22,7 @@ waits killed x --owner c --wait
 waits last x 7m --owner b --timeout 5m
 code 0 status x
 check "a waiting lease has a process" grep -E "^waiter 3 +b +pid ${last:?} .* for a lease$" "$T/said"
-wait_until 5 grep -q "waiting for the lease of your own label a; .* add --reenter" "$T/again" ||
+wait_until 5 grep -q "waiting for the lease of your own label a; .* only if this is a repeat of the job .* add --reenter" "$T/again" ||
 	fail "it does not say whom it waits for: $(<"$T/again")"
 code 0 lock x 9m --owner a --reenter
 told "x is leased to a for 9 min"

@@ -163,14 +163,32 @@ wait_until 10 grep -q "; waiting for your own lease; release it with: lokt unloc
 wait_until 10 grep -q "give guard these flags: " "$T/said" || fail "it does not say how to use the lease: $(<"$T/said")"
 # shellcheck disable=SC2046 # the advice is words
 check "the flags that it advises" "$LOKT" guard x --try $(sed -n 's/.*give guard these flags: //p' "$T/said") -- true
-for flags in '--grace 5m' '--overdue-after 1h' --no-fork --shared; do
-	# shellcheck disable=SC2086 # words
-	"$LOKT" guard x $flags -- true 2>"$T/unfit" &
-	wait_until 10 grep -q "your own lease" "$T/unfit" || fail "guard $flags does not wait: $(<"$T/unfit")"
-	sleep 0.1 # the advice would be the next line
+
+# writers_rest FILE: no process that has the file as its standard error is running.
+writers_rest() {
+	local fd
+	for fd in /proc/[0-9]*/fd/2; do
+		[ ! "$fd" -ef "$1" ] || ! grep -qs '^State:.[RD]' "${fd%/fd/2}/status" || return
+	done
+}
+
+# unfit NAME FLAG…: guard waits for the user's own lease, and does not advise --under-lease.
+unfit() {
+	: >"$T/unfit"
+	"$LOKT" guard "$@" -- true 2>"$T/unfit" &
+	wait_until 10 grep -q "your own lease" "$T/unfit" || fail "guard $* does not wait: $(<"$T/unfit")"
+	# The advice would be the next line, and the process that prints it does not sleep before that.
+	check "guard $* has said all" wait_until 10 writers_rest "$T/unfit"
 	die TERM $!
-	refute "it advises --under-lease beside $flags" grep under-lease "$T/unfit"
-done
+	refute "it advises --under-lease for $*" grep under-lease "$T/unfit"
+}
+unfit x --grace 5m
+unfit x --overdue-after 1h
+unfit x --no-fork
+unfit x --shared
+check "a lease of one slot" "$LOKT" lock pair --slots 2
+unfit pair --slots 2 --take 2
+check "that slot is given back" "$LOKT" unlock pair
 check "given back" "$LOKT" unlock x
 wait $guard
 same "then it runs" 0 $?

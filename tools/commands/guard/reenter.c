@@ -97,13 +97,6 @@ int reenter_await(struct mount *mount, const char *flag, struct request *request
 	return err < 0 ? CODE_ERROR : CODE_OK;
 }
 
-static bool is_suitable(const cJSON *holder, const struct request *request)
-{
-	return json_is(holder, "mode", "shared") == request->shared &&
-		slots_taken(holder) >= request->take &&
-		json_int(holder, "slots", 1) == (int64_t)(request->slots ? request->slots : 1);
-}
-
 /* Appends to `slots` the holder's lowest slot numbers in the lock `name`, as many as the request asks for. */
 static void slots_append(char slots[SLOTS_TEXT], const cJSON *holder, const char *name,
 	const struct request *request)
@@ -131,7 +124,7 @@ static const cJSON *holder_find(
 	json_each(holder, status, "holders")
 		if ((!duty->hold.token ||
 			    duty->hold.token == (uint64_t)json_int(holder, "token", 0)) &&
-			caller_is_user(&caller, holder) && is_suitable(holder, duty->request) &&
+			caller_is_user(&caller, holder) && holder_suits(holder, duty->request) &&
 			(lease ? holder == caller_lease(&caller, status)
 			       : ancestor_has_hold(holder, name, strict)))
 			return holder;
