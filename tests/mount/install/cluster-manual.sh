@@ -64,6 +64,7 @@ same "the moved file" data "$(inside cat /mnt/b/files/f)"
 check "the moved lease" inside lokt exists --mount /mnt/b moved
 # The page has --command-timeout=1h because a member answers nothing during its defrag.
 follow 'etcdctl defrag' '/--command-timeout/s/^/env -u ETCDCTL_COMMAND_TIMEOUT /'
+same "the members whose hashes are compared" 3 "$(admin "$(block 'endpoint hashkv')" | wc -l)"
 
 # ---- a job with --grace outlasts an outage that kills one without ----
 printf '#!/bin/sh\n: >/srv/began\nuntil [ -e /srv/end ]; do sleep 0.1; done\n: >/srv/ended\n' | install -D /dev/stdin "$G/srv/nightly.sh"

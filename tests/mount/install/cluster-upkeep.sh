@@ -51,7 +51,7 @@ members_restart() {
 }
 
 members_await() {
-	retried "etcd is not healthy" "$(span 'etcdctl endpoint health')"
+	retried "etcd is not healthy" "$(block 'etcdctl endpoint health')"
 	all_reachable
 }
 

@@ -13,7 +13,7 @@ cp deploy.sh test.sh
 
 "$MANUAL" block README runs-on >pipeline || fail "the guide has no pipeline"
 refute "a step runs after a failure" grep -w if: pipeline
-mapfile -t steps < <(sed -n 's/^ *- run: //p' pipeline)
+mapfile -d '' steps < <(sed -n '/- run:/,$ { s/^ *- run: |\?/\x00/; p }' pipeline | tail -c +2)
 same "the steps" 4 ${#steps[@]}
 echo "${steps[0]}" >first
 sed 's/ 2m / 5s /' first >first-brief # for the lease whose expiry the test awaits
@@ -55,6 +55,15 @@ check "the lock is free" state_is staging free
 # The renew line stops a late step even if the lock is free.
 refute "a late step on a free lock" step 1 middle
 same "the work that has run" "1 2" "$(xargs <ran)"
+
+# In GitLab all steps are lines of one script, which must stop there.
+cat middle - <<<'echo promoted >>ran' >script
+refute "a late script" step 1 script
+same "the work of that script" "1 2" "$(xargs <ran)"
+
+# Each job of a matrix has its own label.
+check "the label of a matrix" grep -F 'strategy.job-index' pipeline
+check "GitLab's label" grep -F 'LOKT_OWNER=ci-$CI_JOB_ID' <("$MANUAL" block lokt-containers.7 '[[runners]]')
 
 # Work that hangs is killed, and its lease then expires without a last step.
 touch gate.3
