@@ -94,6 +94,14 @@ let_go "$job" "$leader"
 wait "$unit"
 same "the exit code without the turn" 1 $?
 refute "it reboots without the turn" test -e rebooted
+
+# The next turn does not inherit the watch of one that was ended by hand.
+code 0 lock reboot 30d --owner web2 --reenter --overdue-after 1s
+check "that watch is overdue" wait_until 20 eval '! "$LOKT" jobs --trouble >/dev/null'
+code 0 unlock reboot --force
+start request
+wait "$unit"
+code 0 jobs --trouble
 lokt_stop
 
 # ---- a cluster ----

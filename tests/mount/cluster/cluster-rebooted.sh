@@ -77,12 +77,15 @@ for host in a b; do
 	check "$host: the holder" wait_until 20 eval '[ "$(status nightly .holder.rebooted)" = true ]'
 	same "$host: an ordinary lease" null "$(status plain .holder.rebooted)"
 	code 2 jobs --trouble
-	check "$host: the row" grep -E '^nightly +lost .*the lock stays for 3[0-9]m more, although a has rebooted' said
+	check "$host: the row" grep -E '^nightly +lost .*lock stays 3[0-9]m more; a has rebooted' said
 	code 0 jobs --json nightly
 	same "$host: the JSON" '[true,"failed",null]' "$(jq -c '.jobs[0] | [.trouble, .state, .watch.acked]' said)"
 	check "$host: the metric" grep '^lokt_job_trouble{name="nightly".* 1$' "$M/metrics"
 done
 code 2 guard nightly --try -- true
+told "its host has rebooted"
+code 0 status nightly
+told "its host has rebooted"
 
 LOKT=$old/lokt code 2 jobs --trouble
 told nightly
@@ -97,7 +100,7 @@ token=$(status nightly .holder.token)
 told "the run is lost"
 told "copy of a machine"
 told "lokt unlock nightly --force --token $token"
-refute "why names a process, or --ack" grep -E 'held .*pid|--ack' said
+refute "why names a process, or --ack" grep -E 'held .*pid|--ack|success ends' said
 code 0 jobs --ack nightly
 told "is still in trouble"
 advice=$(sed -n 's/.*repeat --ack: lokt //p' said)

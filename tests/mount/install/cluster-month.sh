@@ -84,7 +84,7 @@ for host in "${fleet[@]}"; do
 	guest_service anacron.service /usr/sbin/anacron
 	: >"$G/etc/anacrontab" && : >"$G/etc/default/anacron"
 	check "the packages" chroot "$G" sh -ec 'id etcd || useradd -r etcd; rm -rf /var/lib/etcd /var/spool/cron
-		install -d -o etcd /var/lib/etcd; mkdir -p /var/spool/cron/crontabs'
+		install -d -o etcd /var/lib/etcd; mkdir -p /var/spool/cron/crontabs /var/spool/anacron'
 	printf '#!/bin/sh\nfor url; do :; done\necho "$url" >>/srv/pings\n' | put "$host" /usr/bin/curl
 	printf '#!/bin/sh\necho run >>/srv/dumps\n[ -e /srv/mended ]\n' | put "$host" /srv/dump.sh
 	# A job runs until it is told to end. It then cleans up for two seconds, for which it needs a remote file system.
@@ -210,7 +210,7 @@ in_session() {
 
 # in_anacron COMMAND: prints the code that has anacron start this command.
 in_anacron() {
-	echo "mkdir -p /var/spool/anacron; rm -f /var/spool/anacron/*; echo '7 0 weekly /usr/local/bin/$1' >/etc/anacrontab
+	echo "rm -f /var/spool/anacron/*; echo '7 0 weekly /usr/local/bin/$1' >/etc/anacrontab
 		systemctl restart anacron"
 }
 
