@@ -1,5 +1,8 @@
 /* Records in a state directory's lock file which daemon uses the directory, so that a process that is refused the
- * directory can name that daemon. */
+ * directory can name that daemon.
+ *
+ * Only the flock(2) on that file keeps a second daemon out. If NFS is mounted with nolock, or its server has expired a
+ * client, plain loktfs on two machines can therefore write to the same log, and lose leases. */
 #ifndef FS_OCCUPANT_H
 #define FS_OCCUPANT_H
 
