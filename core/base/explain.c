@@ -27,16 +27,6 @@ void text_plain(struct text *text, const char *data, size_t len)
 	}
 }
 
-/* Writes a name like the one that was refused: each byte that is not allowed becomes '_'. */
-static void name_suggest(struct piece name, struct text *why)
-{
-	for (size_t i = 0; i < name.len; i++) {
-		const bool starts = i > 0 || (name.at[i] != '.' && name.at[i] != '-');
-
-		text_add(why, starts && is_name_byte(name.at[i]) ? &name.at[i] : "_", 1);
-	}
-}
-
 bool name_explain(const char *text, size_t len, struct text *why)
 {
 	switch (name_check(text, len)) {
@@ -52,8 +42,8 @@ bool name_explain(const char *text, size_t len, struct text *why)
 	}
 	text_put(why, "'");
 	text_plain(why, text, len);
-	text_put(why, "' is not a name; use A-Z a-z 0-9 . _ - and no leading . or -, as in ");
-	name_suggest((struct piece){text, len}, why);
+	text_put(why, "' is not a name; use A-Z a-z 0-9 . _ - and no leading . or -; ");
+	text_put(why, "lokt name TEXT makes one of any text");
 	return true;
 }
 

@@ -15,7 +15,8 @@
 	"options are ttl, timeout, try, shared, slots, take, owner, frozen, ignore, bind, every, " \
 	"retry, overdue, latest, idle"
 #define LABEL "only @label= may follow, with 1 to 64 of A-Z a-z 0-9 . _ - :"
-#define NAMES "is not a name; use A-Z a-z 0-9 . _ - and no leading . or -, as in "
+#define NAMES                                                                                      \
+	"is not a name; use A-Z a-z 0-9 . _ - and no leading . or -; lokt name TEXT makes one of any text"
 
 static const struct spec_defaults none = {TIME_NONE, TIME_NONE};
 
@@ -36,7 +37,7 @@ static const struct {
 		{"db@try@", "unknown option try@, the nearest is try; " OPTIONS},
 		{"db,try",
 			"'db,try' " NAMES
-			"db_try; options follow an @, and + joins names, as in a+b@try"},
+			"; options follow an @, and + joins names, as in a+b@try"},
 		{"db@\033[1m", "unknown option ?[1m; " OPTIONS},
 		{"db@\302\2331m\233\303\274", "unknown option ?1m?\303\274; " OPTIONS},
 		{"db@\342\200\256ab\342\200", "unknown option ?ab?; " OPTIONS},
@@ -60,8 +61,8 @@ static const struct {
 		{"db@reenter", "reenter is only for leases/; leave it out"},
 		{"db@latest,try", "latest is for waiters; let it wait, or leave latest out"},
 		{"db@cooldown=1,token=1", "cooldown cannot be combined with token; leave one out"},
-		{"my db", "'my db' " NAMES "my_db"},
-		{"a+.b\n", "'.b?' " NAMES "_b_"},
+		{"my db", "'my db' " NAMES},
+		{"a+.b\n", "'.b?' " NAMES},
 		{"a+", "a name is missing; write one such as db"},
 		{"a+b+a", "a is there twice; write each name once"},
 		{X64 X64 "x", "the name has 129 bytes; at most 128 are allowed"},
@@ -119,7 +120,7 @@ static void refused_declarations(void)
 	static const char *const files[][2] = {
 		{"a*@slots=2", ""},
 		{"a*b", "a * stands only at the end; write a prefix such as prod-*"},
-		{"my db*", "'my db' " NAMES "my_db"},
+		{"my db*", "'my db' " NAMES},
 		{X64 X64 "*", "a prefix has at most 127 bytes"},
 		{"@slots=2", "a name is missing; write one such as db"},
 		{"a@try", "try cannot be declared; the terms are slots and overdue"},

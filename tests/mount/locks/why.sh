@@ -6,7 +6,7 @@
 
 me=$(id -un)
 host=
-unless_cluster 'why names the host of a holder' || host=" on $(hostname)"
+unless_cluster 'also say where they come from' || host=" on $(hostname)"
 lokt_start max_holds=2
 
 # why TEXT: this is what the file says to a child of this shell; pid N stands for any process.
@@ -30,7 +30,7 @@ for shell in bash dash zsh fish 'busybox sh'; do
 		"$(M=$M N=${shell% *} $shell -c 'true >"$M/locks/$N@tll=30s"; cat "$M/why"' 2>/dev/null)"
 done
 no "$TRY" "open:rw:$L/a b"
-why "locks/a b: 'a b' is not a name; use A-Z a-z 0-9 . _ - and no leading . or -, as in a_b"
+why "locks/a b: 'a b' is not a name; use A-Z a-z 0-9 . _ - and no leading . or -; lokt name TEXT makes one of any text"
 long=$(printf 'a%.0s' {1..300})
 for dir in locks leases freezes; do
 	no "$TRY" "open:rw:$M/$dir/$long"
