@@ -64,6 +64,20 @@ tools/quickstart >said 2>&1 || fail "the quickstart fails"
 { meson setup build && tools/quickstart; } >said 2>&1 || fail "the quickstart fails in a configured build/"
 [ ! -L build/lokt ] && build/lokt && build-quick/lokt || fail "a configured build/ has no program of its own"
 
+# On a terminal each build shows its progress in one line, and in a pipe it shows none.
+if type -P script >/dev/null; then
+	for command in tools/quickstart "tools/install --prefix $T/prefix"; do
+		touch broken.c
+		script -qec "$command" /dev/null </dev/null >said || fail "$command fails on a terminal"
+		[ "$(grep -c 'steps are done' said)" = 1 ] && grep -q $'\r''2 of [0-9]* steps are done' said || fail "$command shows no progress"
+		touch broken.c
+		$command >said 2>&1 && ! grep -q 'steps\|\[1/' said || fail "$command shows its progress in a pipe"
+	done
+	echo '#error the cause' >>broken.c
+	! script -qec tools/quickstart /dev/null </dev/null >said && grep -q 'the cause' said || fail "a terminal hides the error"
+	sed -i '$d' broken.c
+fi
+
 # The quickstart's last line needs sudo only if the user has it.
 printf '#!/bin/sh\necho 1000\n' | install /dev/stdin bin/id
 ln -s /bin/false bin/sudo

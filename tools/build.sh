@@ -82,9 +82,30 @@ conda_left() {
 	[ -f "$1/conda-prefix" ] && [ "$(cat "$1/conda-prefix")" != "${CONDA_PREFIX-}" ]
 }
 
-# build_step COMMAND…: runs meson or ninja quietly. If that fails, it says why and exits.
+# Copies the output of ninja, and shows its count of steps in one line of the terminal on descriptor 3.
+progress_show() {
+	while IFS= read -r line; do
+		printf '%s\n' "$line"
+		case $line in '['[0-9]*/[0-9]*'] '*)
+			steps=${line%%]*} && steps=${steps#?}
+			printf '\r%-40s' "${steps%/*} of ${steps#*/} steps are done" >&3
+			;;
+		esac
+	done
+	printf '\r%40s\r' '' >&3
+}
+
+# step_run COMMAND…: runs it, and keeps its output in $said. On a terminal it shows the progress.
+step_run() {
+	[ -t 1 ] || { said=$("$@" 2>&1) && return || return 1; }
+	# A pipeline hides its first command's exit code, so a last line reports a success.
+	{ said=$({ NINJA_STATUS='[%f/%t] ' "$@" 2>&1 3>&- && printf '\nsucceeded\n'; } | progress_show); } 3>&1
+	[ "$(printf '%s\n' "$said" | tail -n 1)" = succeeded ]
+}
+
+# build_step COMMAND…: runs meson or ninja without its output. If that fails, it says why and exits.
 build_step() {
-	said=$("$@" 2>&1) && return
+	step_run "$@" && return
 	printf '%s\n' "$said" | failure_cut >&2
 	echo "${0##*/}: the build failed, for the reason above" >&2
 	too_old >&2
