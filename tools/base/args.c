@@ -119,10 +119,10 @@ static void value_refuse(const struct args *args, const struct flag *flag, const
 		args_refuse(args, "--%s takes a number, not '%s'", flag->name, text);
 	else
 		args_refuse(args,
-			"--%s takes a duration like 500ms, 2s, 1h30m%s (%s%llu days), not '%s'",
+			"--%s takes a duration like 500ms, 2s, 1h30m%s (%s%llu days), not '%s'%s",
 			flag->name, flag->kind == FLAG_LIMIT ? " or none" : "",
 			flag->least ? "over 0, up to " : "up to ", time_limit_ms(flag) / DAY_MS,
-			text);
+			text, flag->advice ? flag->advice : "");
 }
 
 /* The list lasts as long as the program. */

@@ -30,7 +30,8 @@ struct flag {
 	unsigned long long least, limit; /* of a number, or of a duration in ms */
 	/* Only for the time of a watch, which may have months and years: where to put its text. */
 	const char **watch_text;
-	const char *alias; /* a second long name, or NULL */
+	const char *advice; /* ends the refusal of a duration, and begins with "; "; or NULL */
+	const char *alias;  /* a second long name, or NULL */
 	/* Needed if the name begins as an older flag does: how many releases came before this flag. An abbreviation keeps
 	 * the meaning of the first release that knew it. */
 	unsigned release;

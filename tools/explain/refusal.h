@@ -11,6 +11,10 @@
 struct mount;
 struct request;
 
+/* Follows each advice to give a nested guard --reenter. */
+#define ADVICE_REENTERED                                                                           \
+	"inner jobs then do not block each other, so under make -j they run at once"
+
 /* The kind of a refused request, which decides the limits that it can have reached. */
 enum deed { DEED_HOLD, DEED_LEASE, DEED_FREEZE, DEED_READ };
 

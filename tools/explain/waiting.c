@@ -197,7 +197,7 @@ static bool ancestor_say(const struct waiting *waiting, const char *name)
 		    ") holds the lock, and may be waiting for this command%s",
 			name, obstacle_text(status), place_text(waiting, status, found), ancestor,
 			waiting->deed == DEED_HOLD
-				? "; guard --reenter runs under that hold, given the same mode and enough slots"
+				? "; guard --reenter runs under that hold, given the same mode and enough slots; " ADVICE_REENTERED
 				: "");
 	cJSON_Delete(status);
 	return ancestor != 0;

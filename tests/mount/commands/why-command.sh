@@ -129,6 +129,10 @@ let_go "$group"
 # ---- for ever ----
 code 2 guard x -- "$LOKT" guard x -- true
 told '^lokt: x is held by .*; waiting would deadlock \(this command runs under that hold\)$'
+told 'give the inner guard --reenter; inner jobs then do not block each other'
+code 0 guard x -- "$LOKT" guard x --reenter -- true
+code 2 guard x --shared -- "$LOKT" guard x -- true
+refute "--reenter is advised where it would not help" grep -e --reenter "$T/said"
 mkfifo "$T/go"
 "$LOKT" guard d1 -- bash -c 'read -r <"$1"; exec "$2" guard d2 -- true' bash "$T/go" "$LOKT" \
 	2>"$T/first" &

@@ -21,6 +21,7 @@ in_order() {
 paint 80x24 small --timeout 20ms
 sees 'timeouts +[1-9][0-9,]* \(expected, retried\)'
 sees 'wait/try +median'
+sees '4 processes take turns with one lock. Each turn paints a tile.'
 press h
 sees 'There is only one host'
 check "the keys stay beside a message" on_screen 'f freeze .* q quit'

@@ -35,11 +35,13 @@ struct request;
 			"start at most one run in each DUR"),                                      \
 			.least = 1                                                                 \
 	}
-#define FLAG_RETRY(request)                                                                        \
-	{                                                                                          \
-		FLAG("retry", FLAG_TIME, &(request)->retry_ms, "DUR",                              \
-			"with --every: repeat a failed run DUR after it began"),                   \
-			.least = 1, .release = 4                                                   \
+#define FLAG_RETRY(request)                                                                                  \
+	{                                                                                                    \
+		FLAG("retry", FLAG_TIME, &(request)->retry_ms, "DUR",                                        \
+			"with --every: repeat a failed run DUR after it began"),                             \
+			.least = 1, .release = 4,                                                            \
+			.advice =                                                                            \
+				"; to retry at once give --retry 1ms, and to never retry leave the flag out" \
 	}
 #define FLAG_LATEST(request)                                                                       \
 	{                                                                                          \

@@ -261,7 +261,7 @@ static void title_draw(const struct side *side, const struct box *box)
 	text_right(box->y, box->x + used, box->wide - used, paint_tint(TINT_QUIET), text);
 }
 
-/* Draws the most important parts when space is short. The last line has the answer to a key, or else the latest events.
+/* Draws the most important parts when space is short. The last line has the answer to a key, or else the caption.
  * Returns false if there is no room for that line. */
 static bool brief_draw(const struct side *side, struct flow *flow)
 {
@@ -274,10 +274,12 @@ static bool brief_draw(const struct side *side, struct flow *flow)
 	figures_draw(side, flow);
 	flow_break(flow, 0);
 	flow->box.high += room;
-	if (*run->hooks.note)
+	if (*run->hooks.note) {
 		flow_sentence(flow, TINT_STRONG, flow->box.high, run->hooks.note);
-	else
-		lists_draw_events(&run->watch, flow, flow->box.high);
+		return room;
+	}
+	flow_sentence(flow, TINT_PLAIN, flow_columns(flow) > 1 ? 1 : 2, caption_text(run));
+	lists_draw_events(&run->watch, flow, flow->box.high);
 	return room;
 }
 
