@@ -40,7 +40,7 @@ exec 8<"$M/audit"
 expect 'open ENOLCK' "open:rd:$M/audit"
 exec 8<&-
 reasons=(timeout cancelled frozen deadlock permission)
-if unless_cluster 'no denials by max_views or max_readers'; then
+if unless_cluster 'no denials by the limits max_views and max_readers'; then
 	wait_until 5 happened '.event == "deny" and .reason == "limit"' || fail "no denial by a limit"
 	reasons+=(limit)
 fi

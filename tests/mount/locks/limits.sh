@@ -18,7 +18,7 @@ counted() {
 # limited WHO STEP…: this meets a limit.
 limited() {
 	expect_as "$1" "${2%%:*} ENOLCK" "${@:2}"
-	[[ $2 = *"$M/audit" ]] && ! unless_cluster 'no denials by max_views or max_readers' && return
+	[[ $2 = *"$M/audit" ]] && ! unless_cluster 'no denials by the limits max_views and max_readers' && return
 	limits=$((limits + 1))
 }
 # serves WHO: WHO has the full service.
@@ -200,7 +200,7 @@ mapfile -t steps < <(for ((i = 0; i < 4; i++)); do echo "open:rd:$M/status/x.jso
 expect_as $ada 'open OK' "${steps[@]}"
 expect_as $ada 'open ENOLCK' "${steps[@]}" "open:rd:$M/status.json"
 expect_as $ada 'open ENOLCK' "${steps[@]}" "open:rd:$L"
-if unless_cluster 'no denials by max_views or max_readers'; then
+if unless_cluster 'no denials by the limits max_views and max_readers'; then
 	check "it was told which" happened '.reason == "limit" and .limit == "max_views" and .uid == $u' \
 		--argjson u $ada
 fi

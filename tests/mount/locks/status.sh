@@ -29,7 +29,7 @@ check "held" jq -e --argjson p $$ --argjson w "$waiter" --argjson u "$(id -u)" -
 	and (.waiters[0] | .position == 1 and .owner == $un and .uid == $u and .pid == $w
 		and .mode == "exclusive" and .waited_ms >= 0)' "$M/status/x.json"
 holder_host='' waiter_host='' cluster=''
-unless_cluster 'Holders, waiters, freezes, cooldowns, file and the line of a lease then have host, host_id and local' ||
+unless_cluster 'the line of a lease also say where they come from' ||
 	holder_host='host_id local ' waiter_host=' host host_id local'
 unless_cluster 'status.json has the object cluster' || cluster=' cluster'
 same "the holder's members" "owner uid host ${holder_host}pid pid_start_ns pid_status kind mode token \

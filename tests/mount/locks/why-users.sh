@@ -7,7 +7,7 @@
 
 others_ready
 host=
-unless_cluster 'why names the host of a holder' || host=" on $(hostname)"
+unless_cluster 'also say where they come from' || host=" on $(hostname)"
 lokt_start allow_other
 
 # why WHO TEXT: this is what it reads; pid N stands for any process.
