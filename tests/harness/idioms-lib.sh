@@ -43,9 +43,11 @@ lib_statements() {
 	done
 }
 
-# lib_blocks PAGE: prints its blocks of code, except for transcripts, other languages and lines for containers.
+# lib_blocks PAGE: prints its blocks of code, except for transcripts, other languages and lines for containers. A unit's
+# ExecStartPre= is joined to its ExecStart=, which systemd runs only after a success.
 lib_blocks() {
 	awk '/^ *```/ { inside = !inside; other = /python|ruby|js|yaml/; if (!inside) print "```"; next }
+		sub(/^ExecStartPre=/, "") { before = $0 " && "; next } before && sub(/^ExecStart=lokt/, "lokt") { $0 = before $0; before = "" }
 		/^\$ |^(podman|docker|kubectl) / { other = 1 } inside && !other' "$1"
 }
 

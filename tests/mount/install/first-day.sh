@@ -89,9 +89,9 @@ opening=$(block "$readme" tools/install)
 as ada "cd /srv/lokt; export CFLAGS='-O0 -fno-lto'; $(head -n 1 <<<"$opening")"
 types ada "$(tail -n +2 <<<"$opening")"
 # The first guard is refused.
-types ada "$(block "$readme" leases/deploy | sed '0,/--try.*/s//& || [ $? = 2 ]/'; block "$readme" locks/deploy)"
-heard ada 'deploy is held by ada .lease'
-heard ada '^deploying'
+types ada "$(block "$readme" 'echo deploying' | sed 's/--try.*/& || [ $? = 2 ]/'; block "$readme" locks/build; echo wait)"
+heard ada 'deploy is held by ada .pid'
+heard ada '^my turn'
 heard ada '"owner":"ada"'
 
 # ---- her crontab. A look before --boot gets the warning ----

@@ -105,7 +105,7 @@ same "who is rebooting" "[$bob]" "$(status reboot '[.holders[].uid]' -c)"
 gives 0 "$ada" "lokt lock staging 2h"
 gives 2 "$bob" "lokt guard staging --try"
 told "payment tests"
-mapfile -t steps < <(sed -n 's/^ *- run: /export LOKT_OWNER=ci-7; /p' "$lib_tree/tools/docs/README.md")
+mapfile -d '' steps < <("$MANUAL" block README runs-on | sed -n '/- run:/,$ { s/^ *- run: |\?/\x00export LOKT_OWNER=ci-7; /; p }' | tail -c +2)
 waits 1 "$bob" "${steps[0]}"
 check "the tester is done" as "$ada" lokt unlock staging
 wait
@@ -113,7 +113,7 @@ for step in 1 3; do
 	as "$ada" sh -c "${steps[step]}" 2>said
 	same "the exit code of another user's ${steps[step]}" 4 $?
 done
-waits 1 "$ada" "${steps[1]/lokt renew staging &&/}"
+waits 1 "$ada" "${steps[1]/lokt renew staging || exit/}"
 check "the pipeline's step" as "$bob" sh -c "${steps[1]}"
 check "the other user's step still waits" waiters_are 1
 check "the pipeline's last step" as "$bob" sh -c "${steps[3]}"

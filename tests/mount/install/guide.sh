@@ -32,14 +32,14 @@ follow() {
 	count=$(env -C "$home" -u XDG_STATE_HOME -u LOKT_OWNER -u LOKT_AGENT_ID HOME="$home" PATH="$home/.local/bin:$PATH" \
 		TMPDIR="$T" PYTHONUTF8=1 BRANCH=feature/login python3 "$lib_tree/tests/harness/transcript.py" "$guide" "${rules[@]}" \
 		"${@:2}") || fail "the guide is wrong for $1"
-	same "the commands in the guide" 103 "$count"
+	same "the commands in the guide" 104 "$count"
 }
 
 # The sentences name flags too.
 for command in guard cron lock unlock freeze unfreeze wait stats jobs last audit mount declare; do "$LOKT" $command --help; done >help
 while read -r flag; do
 	check "lokt has no flag $flag" grep -qE -e "$flag([ ,]|$)" help
-done < <(grep -v '^systemctl\|systemctl --failed\|cp --backup\|--no-pager' "$guide" | grep -oE -e '--[a-z][a-z-]+' | sort -u)
+done < <(grep -v '^systemctl\|systemctl --failed\|cp --backup\|--no-pager\|puppet apply' "$guide" | grep -oE -e '--[a-z][a-z-]+' | sort -u)
 
 # The user's systemd does not serve this HOME.
 in_home=(--replace '(serves you at .*)' '\1\nlokt: the mount is inside your home, …')

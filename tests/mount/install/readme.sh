@@ -8,7 +8,7 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
-need git meson zsh etcd ip
+need git meson zsh etcd ip make pgrep /usr/bin/python3
 own_mounts
 others_mount
 . "$lib_tree/tests/harness/terminal.sh" || exit 1
@@ -63,8 +63,8 @@ transcript() {
 	local output refusals
 	output=$(grep -v '^\$ ' <<<"$1")
 	refusals=$(grep -cE '^(bash|lokt): ' <<<"$output")
-	# Each shell words its errors differently, and the ages and times vary.
-	enter "$(sed -n 's/^\$ //p' <<<"$1")" "$(sed -E 's/^bash: .*: .(.*)/…\1/; s/lease, .* expires in .*/lease, …s, expires in …)/' <<<"$output")"
+	# Each shell words its errors differently.
+	enter "$(sed -n 's/^\$ //p' <<<"$1")" "$(sed -E 's/^bash: .*: .(.*)/…\1/' <<<"$output")"
 	same "$shell: the commands that fail in: $(<said)" "$refusals" "$(grep -cP 'FAILED (?!130)\d' said)"
 }
 
@@ -79,7 +79,7 @@ follow() {
 	local text
 	text=$(sed 's/lokt demo mosaic/& --grid 8x8 --workers 8/; s/2304 tiles/64 tiles/' "$1")
 	case ${1##*.}:$text in
-	*tools/quickstart*) return ;;
+	python:*) works "/usr/bin/python3 $T/$1" 'only one process is here at a time' ;;
 	crontab:*) cron_line "$text" ;;
 	console:*) transcript "$text" ;;
 	*--boot*) enter "$text" '…@reboot' ;;
@@ -101,6 +101,22 @@ quoted() {
 	works "$@"
 }
 
+# tasks_follow: pastes each line of the table of common tasks. The one for make goes into a Makefile.
+tasks_follow() {
+	local task count=0
+	printf '#!/bin/sh\necho worked\n' | install /dev/stdin "$tree/job.sh"
+	works "CUSTOMER='acme/eu:42'"
+	while IFS= read -r task; do
+		case $task in
+		deploy:*) echo "$task" >"$tree/Makefile" && works 'make deploy' worked ;;
+		*job.sh) works "$task" worked ;;
+		*) works "$task" 'repo is leased to' ;;
+		esac
+		count=$((count + 1))
+	done < <(sed -n '/^## Common tasks/,/^## Use/s/^| .* | `\(.*\)` |$/\1/p' "$readme")
+	same "the common tasks" 7 $count
+}
+
 tm new-session -d -s show -x 300 -y 50 cat || fail "no terminal"
 for shell in 'bash --norc' 'zsh -f'; do
 	home="$T/home/a ${shell% *} user" pasted=0
@@ -118,13 +134,13 @@ for shell in 'bash --norc' 'zsh -f'; do
 	for block in blocks/*; do
 		[ "$block" = "$installing" ] || follow "$block"
 	done
-	same "the pasted blocks" 11 $pasted
+	same "the pasted blocks" 13 $pasted
+	tasks_follow
 	check "the mosaic has used the mount" as_user grep -q '"name":"mosaic"' /mnt/lokt/audit.jsonl
 	works wait
-	quoted 'lokt unmount' '/mnt/lokt is unmounted'
-	quoted 'sudo rmdir /mnt/lokt'
-	quoted 'lokt mount' 'Lokt now serves you at …/.local/mnt/lokt'
+	works examples/playground.sh
 	quoted 'tools/install --remove'
+	same "the playground's processes that are left" "" "$(pgrep -f "^$home/.local/bin/lokt-playground")"
 	check "the logs stay" test -d "$home/.local/state/lokt"
 	same "mounts that are left" 0 "$(grep -c ' fuse.loktfs ' /proc/self/mounts)"
 	same "files that are left" "" "$(find "$home/.local" ! -type d ! -path '*/state/*')"
