@@ -26,14 +26,17 @@ crypto = dependency('libcrypto', version: '>=3.0', static: static)
 commit = '$Format:%h$'
 commit_time = '$Format:%ct$'
 commit_h = [
-  vcs_tag(input: 'tools/share/commit.h.in', output: 'commit.h', fallback: 'unknown commit',
+  vcs_tag(input: 'tools/packaging/share/commit.h.in', output: 'commit.h', fallback: 'unknown commit',
     command: commit.startswith('$') ? ['git', 'describe', '--always', '--dirty=+', '--exclude=*'] : ['echo', commit]),
-  vcs_tag(input: 'tools/share/commit_time.h.in', output: 'commit_time.h', fallback: '0',
+  vcs_tag(input: 'tools/packaging/share/commit_time.h.in', output: 'commit_time.h', fallback: '0',
     command: commit.startswith('$') ? ['git', 'log', '-1', '--no-show-signature', '--format=%ct'] : ['echo', commit_time])]
 
 subdir('core')
 subdir('fs')
-subdir('tools')
+subdir('tools/lokt')
+installed = []
+static_sources = []
+subdir(static ? 'tools/packaging/image' : 'tools/demos')
 
 # The two programs are declared here, so that they lie at the top of the build directory.
 # A release is optimized as one program. It has objects of its own, since tests wrap functions between those of the libraries.
@@ -43,11 +46,8 @@ loktfs_exe = executable('loktfs', daemon_main, static_sources, commit_h, whole ?
   override_options: whole ? ['b_lto=true'] : [], install: true, install_dir: get_option('sbindir'))
 lokt_exe = executable('lokt', lokt_sources, commit_h, dependencies: lokt_needs, install: true)
 
-installed = [loktfs_exe, lokt_exe]
-if not static
-  subdir('tools/playground')
-endif
-subdir('tools/share')
+installed += [loktfs_exe, lokt_exe]
+subdir('tools/packaging/share')
 subdir('tools/docs')
 alias_target('installed', installed + pages) # what tools/install builds
 if get_option('buildtype') != 'plain' # packages are built without the tests

@@ -23,7 +23,7 @@ if [ "$1" = start ] && [ -x "$tree/tools/deps" ] && ! { "$(lokt_find)" demo play
 		. tools/build.sh
 		tools/deps playground
 		fuse_check
-		build_targets loktfs lokt tools/playground/lokt-playground
+		build_targets loktfs lokt tools/demos/playground/lokt-playground
 	)
 fi
 exec "$(lokt_find)" demo playground "$@"

@@ -2,28 +2,28 @@
 # Long tests start first: priority 2 is for those of a minute, and 1 for those of a quarter of a minute.
 # tools/test builds only what its tests name in `depends`.
 bash = find_program('bash')
-strict = find_program('harness/strict') # for scripts that do not source harness/lib.sh
+strict = find_program('harness/helpers/strict') # for scripts that do not source harness/lib.sh
 in_build = ['LOKT_BUILD=' + meson.project_build_root()]
 limit = 1000 # seconds. It only ends a test that hangs, and is above that of harness/lib.sh, which cleans up
 unchecked = 'b_sanitize=none' # for programs that are started thousands of times, and are not what is tested
 programs = [loktfs_exe, lokt_exe] # scripts find these by their names, at the top of the build directory
 
 subdir('core')
-subdir('harness')
+subdir('harness/helpers')
 subdir('speed')
 subdir('mount')
-subdir('histories')
-subdir('referee')
-subdir('comeback')
-subdir('cluster')
-subdir('guard')
+subdir('stories/histories')
+subdir('stories/referee')
+subdir('stories/comeback')
+subdir('sim/cluster')
+subdir('sim/guard')
 subdir('memory')
-subdir('sim')
+subdir('sim/server')
 subdir('fuzz')
-subdir('programs')
+subdir('stories/programs')
 subdir('promises')
 subdir('playground')
-subdir('containers')
+subdir('platforms/containers')
 
 foreach program : programs
   if import('fs').parent(program.full_path()) != meson.project_build_root()
@@ -31,18 +31,18 @@ foreach program : programs
   endif
 endforeach
 
-test('layers', strict, args: [files('layers.sh'), meson.project_source_root(), meson.project_build_root()],
+test('layers', strict, args: [files('tree/layers.sh'), meson.project_source_root(), meson.project_build_root()],
   suite: 'once', timeout: limit, depends: [cluster_lib, daemon_lib, loktfs_exe, lokt_exe, get_variable('playground_exe', [])])
-test('oldest', strict, args: [files('oldest.sh'), meson.project_build_root(), loktfs_exe, lokt_exe, get_variable('playground_exe', [])],
+test('oldest', strict, args: [files('tree/oldest.sh'), meson.project_build_root(), loktfs_exe, lokt_exe, get_variable('playground_exe', [])],
   suite: 'once', timeout: limit)
-test('deps', strict, args: files('deps.sh'), suite: 'once', timeout: limit)
-test('build-failure', strict, args: files('build-failure.sh'), suite: 'once', timeout: limit)
-test('by-name', strict, args: files('by-name.sh'), suite: 'once', timeout: limit)
-test('unique-names', find_program('python3'), args: [files('harness/pick.py'), meson.project_build_root()], suite: ['once', 'first'])
-test('harness-index', strict, args: files('harness-index.sh'), suite: 'once', timeout: limit)
-test('lean', strict, args: [files('lean.sh'), lokt_exe], suite: 'once', timeout: limit)
-test('links', find_program('python3'), args: files('links.py'), suite: 'once', timeout: limit)
-test('lint', strict, args: [files('lint.sh'), meson.project_source_root(), meson.project_build_root()],
+test('deps', strict, args: files('tree/deps.sh'), suite: 'once', timeout: limit)
+test('build-failure', strict, args: files('tree/build-failure.sh'), suite: 'once', timeout: limit)
+test('by-name', strict, args: files('tree/by-name.sh'), suite: 'once', timeout: limit)
+test('unique-names', find_program('python3'), args: [files('harness/helpers/pick.py'), meson.project_build_root()], suite: ['once', 'first'])
+test('harness-index', strict, args: files('tree/harness-index.sh'), suite: 'once', timeout: limit)
+test('lean', strict, args: [files('tree/lean.sh'), lokt_exe], suite: 'once', timeout: limit)
+test('links', find_program('python3'), args: files('tree/links.py'), suite: 'once', timeout: limit)
+test('lint', strict, args: [files('tree/lint.sh'), meson.project_source_root(), meson.project_build_root()],
   suite: ['extra', 'once', 'background'], timeout: 3600, depends: commit_h)
-test('examples', bash, args: files('examples.sh'), suite: ['mount', 'once'], priority: 1, kwargs: on_mount)
+test('examples', bash, args: files('tree/examples.sh'), suite: ['mount', 'once'], priority: 1, kwargs: on_mount)
 test('coverage', files('coverage'), suite: ['proof', 'background'], timeout: 3600)

@@ -62,11 +62,11 @@ files_extract() {
 	done
 }
 
-# programs_relocate ROOT: each program finds its libraries in ROOT, and its other files through tests/harness/unpacked.c.
+# programs_relocate ROOT: each program finds its libraries in ROOT, and its other files through tests/harness/helpers/unpacked.c.
 # Go programs need neither.
 programs_relocate() {
 	patchelf=$(PATH=$PATH:$1/usr/bin command -v patchelf) &&
-		gcc -O2 -D_GNU_SOURCE -shared -fPIC -o "$1/usr/lib/lokt-unpacked.so" "$tree/tests/harness/unpacked.c" || return
+		gcc -O2 -D_GNU_SOURCE -shared -fPIC -o "$1/usr/lib/lokt-unpacked.so" "$tree/tests/harness/helpers/unpacked.c" || return
 	find "$1/usr/bin" "$1/usr/sbin" -type f ! -name patchelf | while IFS= read -r program; do
 		case $(readelf -SW "$program" 2>/dev/null) in
 		*.go.buildinfo*) ;;

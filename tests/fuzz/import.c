@@ -6,7 +6,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "tools/commands/move/archive.h"
+#include "tools/lokt/commands/move/archive.h"
 #include "fuzz.h"
 
 void __wrap_say(const char *format, ...);

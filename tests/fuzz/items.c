@@ -5,10 +5,10 @@
 #include <unistd.h>
 
 #include "fuzz.h"
-#include "tools/playground/items/logfile.h"
-#include "tools/playground/items/scratch.h"
-#include "tools/playground/items/table.h"
-#include "tools/playground/items/unicode.h"
+#include "tools/demos/playground/items/logfile.h"
+#include "tools/demos/playground/items/scratch.h"
+#include "tools/demos/playground/items/table.h"
+#include "tools/demos/playground/items/unicode.h"
 
 #define ROOM 3072 /* so that an input can fill the table */
 

@@ -168,7 +168,7 @@ etcd_leader() {
 # proxy_start MODE…: starts etcd-proxy.js before member 0, and sets `proxy` to its address. Its output is in $T/$proxy.
 proxy_start() {
 	proxy=127.0.0.1:$(etcd_port)
-	node "$lib_tree/tests/harness/etcd-proxy.js" "${proxy#*:}" "${ETCD_URLS[0]}" "$@" >"$T/$proxy" 2>&1 &
+	node "$lib_tree/tests/harness/helpers/etcd-proxy.js" "${proxy#*:}" "${ETCD_URLS[0]}" "$@" >"$T/$proxy" 2>&1 &
 	wait_until 10 grep ready "$T/$proxy" || fail "the proxy does not start: $(<"$T/$proxy")"
 }
 

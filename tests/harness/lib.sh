@@ -33,7 +33,7 @@ LOKTFS=$LOKT_BUILD/loktfs
 LOKT=$LOKT_BUILD/lokt
 TRY=$LOKT_BUILD/lokt-try
 CROWD=$LOKT_BUILD/lokt-crowd
-MANUAL=$lib_tree/tests/harness/manual
+MANUAL=$lib_tree/tests/harness/helpers/manual
 export LOKT_BUILD LOKTFS LOKT TRY CROWD MANUAL
 # tools/deps unpacks the programs that the machine lacks. An ordinary user's PATH has no sbin.
 export UNPACKED=$lib_tree/.cache/root

@@ -28,10 +28,10 @@ package_release() {
 	mkdir -p "$root/DEBIAN" "$root/usr/lib/systemd/system"
 	install -D "$programs/lokt" "$root/usr/bin/lokt"
 	install -D "$programs/loktfs" "$root/usr/sbin/loktfs"
-	git -C "$lib_tree" show "$commit:tools/share/loktfs@.service.in" | sed 's,@sbindir@,/usr/sbin,' \
+	"$lib_tree/tests/promises/packaging-of" "$commit" share/loktfs@.service.in | sed 's,@sbindir@,/usr/sbin,' \
 		>"$root/usr/lib/systemd/system/loktfs@.service"
 	for script in postinst postrm; do
-		git -C "$lib_tree" show "$commit:tools/debian/$script" | install /dev/stdin "$root/DEBIAN/$script"
+		"$lib_tree/tests/promises/packaging-of" "$commit" "debian/$script" | install /dev/stdin "$root/DEBIAN/$script"
 	done
 	printf '%s\n' 'Package: loktfs' 'Version: 0.1.0' "Architecture: $(dpkg --print-architecture)" \
 		'Maintainer: The Lokt authors <lokt@example.org>' 'Description: the release' >"$root/DEBIAN/control"

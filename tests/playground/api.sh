@@ -19,7 +19,7 @@ M=${MOUNTS[0]}
 echo private >"$T/outside.html"
 
 table "the page and the routes" <<EOF
-0 GET /                 | | | 200 | text == open("$lib_tree/tools/playground/page/index.html").read()
+0 GET /                 | | | 200 | text == open("$lib_tree/tools/demos/playground/page/index.html").read()
 1 GET /                 | | | 200 | "default-src 'none'" in (p := headers["Content-Security-Policy"]) and "${URLS[2]}" in p and "unsafe" not in p
 2 GET /style.css?x=1    | | | 200 | "text/css" in headers["Content-Type"] and headers["X-Content-Type-Options"] == "nosniff"
 0 GET /lib/types.js     | | | 200 | "text/javascript" in headers["Content-Type"]

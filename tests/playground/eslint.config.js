@@ -2,7 +2,7 @@
 import js from '@eslint/js';
 import globals from 'globals';
 
-const page = 'tools/{playground,commands/jobs}/page/**/*.js';
+const page = 'tools/{demos/playground,lokt/commands/jobs}/page/**/*.js';
 const markup = ['innerHTML', 'outerHTML', 'insertAdjacentHTML', 'setHTMLUnsafe'];
 
 export default [

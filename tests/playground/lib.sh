@@ -6,7 +6,7 @@
 #	$SUPERVISOR   the supervisor's process id, after playground_start
 [ -n "${lib_tree-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../harness/lib.sh" || exit 1
 
-PLAYGROUND=$LOKT_BUILD/tools/playground/lokt-playground
+PLAYGROUND=$LOKT_BUILD/tools/demos/playground/lokt-playground
 DIR=$T/playground
 PORTS=() URLS=()
 # shellcheck disable=SC2034 # for the scripts

@@ -2,7 +2,7 @@
 """Checks that each abbreviation of a long flag that was unambiguous in a release still means that flag.
 
 The flags of the releases are in flags.txt. If a new flag of lokt fails this test, give its row a `.release`
-(tools/base/args.h). If its whole name is such an abbreviation, or it is a flag of loktfs, choose another name.
+(tools/lokt/base/args.h). If its whole name is such an abbreviation, or it is a flag of loktfs, choose another name.
 No command gets past its arguments, so the test needs no mount. LOKT_BUILD is the build directory.
 """
 import os
@@ -64,7 +64,7 @@ def loktfs_meaning(typed, flag, folder):
 
 
 def main():
-    has_playground = (BUILD / "tools/playground/lokt-playground").exists()
+    has_playground = (BUILD / "tools/demos/playground/lokt-playground").exists()
     tried = lost = 0
     with tempfile.TemporaryDirectory() as folder:
         for (command, typed), (release, flag) in released().items():

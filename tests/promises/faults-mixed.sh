@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
 
-"$lib_tree/tests/histories/run" --cluster --faults 12 --from "$OLD" --dir "$T" >"$T/out" 2>&1
+"$lib_tree/tests/stories/histories/run" --cluster --faults 12 --from "$OLD" --dir "$T" >"$T/out" 2>&1
 code=$?
 [ $code -ne 77 ] || skip "$(<"$T/out")"
 [ $code -eq 0 ] || fail "$(cat "$T/out" && tail -n 6 "$T"/lokt-history.*/h?/daemon.log)"

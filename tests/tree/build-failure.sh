@@ -2,7 +2,7 @@
 # Checks that when the build fails, tools/quickstart and tools/install show the compiler's error. They may blame the
 # version of a dependency only if it really is too old.
 set -u
-tools=$(realpath "$(dirname "$0")/../tools")
+tools=$(realpath "$(dirname "$0")/../../tools")
 T=$(mktemp -d) && cd "$T" || exit 1
 trap 'rm -rf "$T"' EXIT
 mkdir -p bin tools && cp "$tools"/{quickstart,install,test,build.sh} tools
@@ -87,14 +87,15 @@ tools/quickstart >said 2>&1 && grep -q 'sudo install -d' said || fail "wrong adv
 rm bin/{id,sudo}
 
 # A conda environment breaks the build. Each command says how to leave it, and then works in the same folder.
-mkdir -p conda examples tests/harness && cp "$tools/../examples/playground.sh" examples && cp "$tools/../tests/harness/pick.py" tests/harness
-mkdir tools/playground && echo "executable('lokt-playground', '../../broken.c')" >tools/playground/meson.build
+mkdir -p conda examples tests/harness/helpers tools/demos/playground
+cp "$tools/../examples/playground.sh" examples && cp "$tools/../tests/harness/helpers/pick.py" tests/harness/helpers
+echo "executable('lokt-playground', '../../../broken.c')" >tools/demos/playground/meson.build
 cat >meson.build <<'END'
 project('small', 'c')
 lokt = executable('lokt', 'broken.c', install: true)
 alias_target('installed', executable('loktfs', 'broken.c'), lokt)
 test('runs', lokt)
-subdir('tools/playground')
+subdir('tools/demos/playground')
 END
 conda=(env "CONDA_PREFIX=$T/conda" "CFLAGS=-DLOKT_TEST_CONDA")
 printf '#ifdef LOKT_TEST_CONDA\n#error the environment\n#endif\n' >>broken.c

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # tools/test NAME… on a made-up project: it builds and runs only what is named, and asks for the packages that this needs.
 set -u
-tree=$(realpath "$(dirname "$0")/..")
+tree=$(realpath "$(dirname "$0")/../..")
 PATH+=:$tree/.cache/bin
 command -v jq >/dev/null || { echo "SKIP: no jq here" && exit 77; }
 T=$(mktemp -d) && cd "$T" || exit 1
 trap 'rm -rf "$T"' EXIT
-mkdir -p tools tests/{harness,locks} && cp "$tree"/tools/{test,build.sh} tools && cp "$tree/tests/harness/pick.py" tests/harness
+mkdir -p tools tests/{harness/helpers,locks} && cp "$tree"/tools/{test,build.sh} tools
+cp "$tree/tests/harness/helpers/pick.py" tests/harness/helpers
 printf '#!/bin/sh\necho "$1" >>asked\n' | install /dev/stdin tools/deps
 echo 'test -e needed' >tests/locks/hold.sh
 cat >meson.build <<'END'

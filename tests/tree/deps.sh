@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # tools/deps on made-up machines: a PATH with a few real programs, and scripts in place of apt, dpkg, pkg-config and sudo.
 set -u
-tools=$(realpath "$(dirname "$0")/../tools")
+tools=$(realpath "$(dirname "$0")/../../tools")
 T=$(mktemp -d) && cd "$T" || exit 1
 trap 'rm -rf "$T"' EXIT
 mkdir -p bin 'a checkout/tools' && cp "$tools"/{deps,cache.sh} 'a checkout/tools'

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Every program of examples/ on a real mount, several processes at once: each keeps its promise.
-. "$(dirname "$0")/harness/lib.sh" || exit 1
+. "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
 need python3 perl pgrep

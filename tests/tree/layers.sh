@@ -7,10 +7,10 @@
 # fs/     core/, libfuse, POSIX; only the few files that speak FUSE include its header. Of the log it includes journal.h
 #         and its neighbours, never log/local/. Only fs/net/ uses OpenSSL and libnghttp2
 # tools/  core/base/; otherwise it uses the mount.
-#         Only tools/playground/ uses libcurl, and only its web/ uses libmicrohttpd.
-#         Only tools/base/json_exact.c calls cJSON's printer, which changes large integers
+#         Only tools/demos/playground/ uses libcurl, and only its web/ uses libmicrohttpd.
+#         Only tools/lokt/base/json_exact.c calls cJSON's printer, which changes large integers
 # examples/   none of these: they use the mount
-# tests/  core/, and the mount; fuzz/ and sim/ the daemon too, and fuzz/ and guard/ the tools
+# tests/  core/, and the mount; fuzz/, sim/server/ and sim/cluster/ the daemon too, and fuzz/ and sim/guard/ the tools
 #
 # Within core/, fs/ and tools/, a folder includes only itself and those after it in `rooms`.
 # The same holds for calls and variables, but for host_open()'s reference to backend_cluster. Each folder
@@ -67,23 +67,23 @@ check_includes() {
 			name=${what:1:${#what}-2}
 			case $layer:$what in
 			core:\<*) [[ $name =~ ^($headers)(\.h)$ ]] && continue ;;
-			*:\<microhttpd*) [[ $file = tools/playground/web/* ]] && continue ;;
-			*:\<curl/*) [[ $file = tools/playground/* ]] && continue ;;
+			*:\<microhttpd*) [[ $file = tools/demos/playground/web/* ]] && continue ;;
+			*:\<curl/*) [[ $file = tools/demos/playground/* ]] && continue ;;
 			fs:\<curses* | fs:\<ncurses* | fs:\<cjson*) ;;
 			fs:\<openssl* | fs:\<nghttp2*) [[ $file = fs/net/*.c ]] && continue ;;
 			tools:\<fuse* | examples:\<fuse*) ;;
-			tests:\<fuse*) [[ $file = tests/@(speed|fuzz|sim)/* ]] && continue ;; # the benchmark's floor, and below
+			tests:\<fuse*) [[ $file = tests/@(speed|fuzz|sim/server)/* ]] && continue ;; # the benchmark's floor, and below
 			*:\<*) continue ;;
 			core:* | examples:*) own "$tree" "$file" "$name" "$layer" && continue ;;
 			fs:*) [[ $name = core/* ]] || own "$tree" "$file" "$name" fs && continue ;;
 			tools:*)
-				own "$tree" "$file" "$name" tools && continue
+				own "$tree" "$file" "$name" tools/lokt || own "$tree" "$file" "$name" tools/demos && continue
 				[[ $name = core/base/* ]] && continue
 				;;
 			tests:*)
-				[[ $file = tests/@(cluster|fuzz|sim)/* && $name = fs/* ]] && continue # the daemon, without a kernel
+				[[ $file = tests/@(fuzz|sim/cluster|sim/server)/* && $name = fs/* ]] && continue # the daemon, without a kernel
 				[[ $file = tests/fuzz/* && $name = tools/* ]] && continue
-				[[ $file = tests/guard/* && -f $tree/tools/$name ]] && continue
+				[[ $file = tests/sim/guard/* && -f $tree/tools/lokt/$name ]] && continue
 				[[ $name = core/* ]] || own "$tree" "$file" "$name" tests && continue
 				;;
 			esac
@@ -99,11 +99,11 @@ fs/main.c fs/serve fs/files/locks fs/files/views fs/files/plain fs/files/lost fs
 fs/supervisor fs/supervisor/comeback,fs/supervisor/upgrade fs/supervisor/start fs/options fs/orphans fs/engine/uplink fs/engine
 fs/cluster fs/cluster/follow fs/cluster/checks fs/cluster/session fs/cluster/requests fs/cluster/upkeep fs/cluster/host
 fs/cluster/machine fs/log fs/log/local fs/carry fs/store fs/net fs/system/proc,fs/system/fuse fs/system
-tools/commands
-tools/commands/cron,tools/commands/doctor,tools/commands/guard,tools/commands/mount,tools/commands/move,tools/commands/status,tools/commands/top,tools/commands/why
-tools/commands/declare,tools/commands/jobs tools/commands/acquire,tools/commands/stats tools/commands/audit
-tools/image,tools/mosaic,tools/playground tools/explain/why tools/explain
-tools/client tools/client/log tools/client/mount tools/client/setup tools/client/proc tools/base'
+tools/lokt/commands
+tools/lokt/commands/cron,tools/lokt/commands/doctor,tools/lokt/commands/guard,tools/lokt/commands/mount,tools/lokt/commands/move,tools/lokt/commands/status,tools/lokt/commands/top,tools/lokt/commands/why
+tools/lokt/commands/declare,tools/lokt/commands/jobs tools/lokt/commands/acquire,tools/lokt/commands/stats tools/lokt/commands/audit
+tools/packaging/image,tools/demos/mosaic,tools/demos/playground tools/lokt/explain/why tools/lokt/explain
+tools/lokt/client tools/lokt/client/log tools/lokt/client/mount tools/lokt/client/setup tools/lokt/client/proc tools/lokt/base'
 
 # sources TREE: the C files of the product.
 sources() {
@@ -116,7 +116,7 @@ edges() {
 	includes "$1" "$2" | while read -r file what; do
 		[[ $what = '"'* ]] || continue
 		what=${what//\"/}
-		for header in "${file%/*}/$what" "$2/$what" "$what"; do
+		for header in "${file%/*}/$what" "$2"/{,lokt/,demos/}"$what" "$what"; do
 			[[ $header = "$2"/* && -e $1/$header ]] && echo "$file $header" && break
 		done
 	done
@@ -127,8 +127,8 @@ objects() {
 	python3 - "$1" "$2" <<-'END'
 		import json, os, re, sys
 		tree, build = sys.argv[1:]
-		product = r"(core/libcore(-base)?|fs/(cluster/libcluster|net/libnet|libdaemon)|tools/libbase)\.a\.p/"
-		product += r"|(lokt|tools/playground/lokt-playground)\.p/|loktfs\.p/fs_main"
+		product = r"(core/libcore(-base)?|fs/(cluster/libcluster|net/libnet|libdaemon)|tools/lokt/libbase)\.a\.p/"
+		product += r"|(lokt|tools/demos/playground/lokt-playground)\.p/|loktfs\.p/fs_main"
 		for unit in json.load(open(f"{build}/compile_commands.json")):
 		    source = os.path.relpath(os.path.realpath(os.path.join(build, unit["file"])), os.path.realpath(tree))
 		    if re.match(product, unit["output"]) and re.match("(core|fs|tools)/", source):
@@ -155,8 +155,8 @@ uses() {
 	{
 		grep ^core/ <<<"$all" | uses_match
 		grep ^fs/ <<<"$all" | uses_match
-		grep ^tools/ <<<"$all" | grep -v ^tools/playground/ | uses_match
-		grep -E '^tools/(playground|base)/' <<<"$all" | uses_match
+		grep ^tools/ <<<"$all" | grep -v ^tools/demos/playground/ | uses_match
+		grep -E '^tools/(demos/playground|lokt/base)/' <<<"$all" | uses_match
 	} | sort -u
 }
 
@@ -176,7 +176,7 @@ check_rooms() {
 					place[row[j]] = i
 		}
 		{ from = room($1); to = room($2); uses = NF == 3 ? " uses " $3 " of " : " includes " }
-		NF == 1 && !(from in place) { print $1 " is in no folder that tests/layers.sh lists" }
+		NF == 1 && !(from in place) { print $1 " is in no folder that tests/tree/layers.sh lists" }
 		$1 == "fs/engine/host.c" && $3 == "backend_cluster" { next }
 		$2 == "fs/cluster/cluster.h" && from ~ /^fs\/cluster/ && from != "fs/cluster/machine" { next }
 		NF == 2 && $2 ~ /^fs\/cluster\/[a-z]+\/state.h$/ && from != to && to != "fs/cluster/host" && $1 != "fs/cluster/cluster.c" {
@@ -224,7 +224,7 @@ check_rules() {
 }
 
 check_printer() {
-	(cd "$1" && grep -rnE --include='*.[ch]' '\<cJSON_Print' tools) | grep -v '^tools/base/json_exact\.c:' |
+	(cd "$1" && grep -rnE --include='*.[ch]' '\<cJSON_Print' tools) | grep -v '^tools/lokt/base/json_exact\.c:' |
 		sed -E 's/^([^:]*):([0-9]+):.*/\1 prints JSON without json_format() in line \2/'
 }
 
@@ -283,13 +283,13 @@ break_all() {
 	upward fs/files/plain/a.c fs/files/views/a.h
 	upward fs/files/common/a.c fs/files/plain/a.h
 	upward fs/engine/a.c fs/log/local/a.h
-	upward tools/mosaic/paint/a.c tools/commands/guard/a.h commands/guard/a.h
-	upward tools/playground/a.c tools/commands/a.h commands/a.h
-	upward tools/playground/a.c tools/mosaic/a.h mosaic/a.h
-	upward tools/mosaic/a.c tools/playground/web/a.h playground/web/a.h
-	upward tools/explain/a.c tools/mosaic/a.h mosaic/a.h
-	upward tools/client/a.c tools/explain/a.h explain/a.h
-	upward tools/base/a.c tools/client/a.h client/a.h
+	upward tools/demos/mosaic/paint/a.c tools/lokt/commands/guard/a.h commands/guard/a.h
+	upward tools/demos/playground/a.c tools/lokt/commands/a.h commands/a.h
+	upward tools/demos/playground/a.c tools/demos/mosaic/a.h mosaic/a.h
+	upward tools/demos/mosaic/a.c tools/demos/playground/web/a.h playground/web/a.h
+	upward tools/lokt/explain/a.c tools/demos/mosaic/a.h mosaic/a.h
+	upward tools/lokt/client/a.c tools/lokt/explain/a.h explain/a.h
+	upward tools/lokt/base/a.c tools/lokt/client/a.h client/a.h
 	breach fs/files/a.c '' 'fs/files/a.c is in no folder'
 	breach core/state/a.h '#include "b.h"' 'the headers of core/ include each other'
 	breach core/state/b.h '#include "core/state/a.h"' >/dev/null
@@ -297,13 +297,13 @@ break_all() {
 	breach core/state/a.h '#include <errno.h>'
 	breach core/state/a.h '#include "../../fs/serve/a.h"'
 	breach fs/store/a.c '#include <openssl/evp.h>'
-	breach fs/store/a.c '#include "tools/client/a.h"'
-	breach tools/base/b.c '#include <fuse.h>'
-	breach tools/base/b.c '#include "core/state/a.h"'
-	breach tools/base/b.c '  #  include "fs/serve/a.h"'
-	breach tools/playground/b.c '#include <microhttpd.h>'
-	breach tools/base/b.c '#include <curl/curl.h>'
-	breach tools/playground/b.c 'cJSON_PrintUnformatted(json);' 'tools/playground/b.c prints JSON'
+	breach fs/store/a.c '#include "tools/lokt/client/a.h"'
+	breach tools/lokt/base/b.c '#include <fuse.h>'
+	breach tools/lokt/base/b.c '#include "core/state/a.h"'
+	breach tools/lokt/base/b.c '  #  include "fs/serve/a.h"'
+	breach tools/demos/playground/b.c '#include <microhttpd.h>'
+	breach tools/lokt/base/b.c '#include <curl/curl.h>'
+	breach tools/demos/playground/b.c 'cJSON_PrintUnformatted(json);' 'tools/demos/playground/b.c prints JSON'
 	breach examples/a.c '#include <fuse_lowlevel.h>'
 	breach examples/a.c '#include "core/engine.h"'
 	breach tests/a.c '#include "fs/serve/a.h"'
@@ -323,12 +323,12 @@ break_all() {
 	call_upward fs/cluster/host/own.c fs/cluster/follow/load.c fs/cluster/libcluster.a
 	call_upward fs/files/common/attr.c fs/files/views/view_file.c fs/libdaemon.a
 	call_upward fs/engine/host.c fs/engine/uplink/uplink.c fs/libdaemon.a
-	call_upward tools/client/proc/keeper.c tools/client/mount/mount.c lokt
-	call_upward tools/commands/why/why.c tools/commands/top/top.c lokt
-	call_upward tools/base/system.c tools/playground/nodes/node.c tools/playground/lokt-playground
+	call_upward tools/lokt/client/proc/keeper.c tools/lokt/client/mount/mount.c lokt
+	call_upward tools/lokt/commands/why/why.c tools/lokt/commands/top/top.c lokt
+	call_upward tools/lokt/base/system.c tools/demos/playground/nodes/node.c tools/demos/playground/lokt-playground
 	upward fs/system/a.c fs/system/proc/a.h
 	upward fs/supervisor/comeback/a.c fs/supervisor/upgrade/a.h
-	upward tools/explain/a.c tools/explain/why/a.h explain/why/a.h
+	upward tools/lokt/explain/a.c tools/lokt/explain/why/a.h explain/why/a.h
 	upward fs/cluster/upkeep/a.c fs/cluster/session/a.h
 	upward fs/cluster/machine/a.c fs/cluster/cluster.h
 	upward fs/cluster/follow/a.c fs/cluster/session/state.h
@@ -353,7 +353,7 @@ if [ -n "$missed" ] || [ "$(wc -l <<<"$found")" -ne "$(wc -l <<<"$expected")" ];
 	exit 1
 fi
 used=$(uses "$1" "$2")
-for folder in core/rules fs/cluster fs/serve tools/commands; do
+for folder in core/rules fs/cluster fs/serve tools/lokt/{base,commands} tools/demos/mosaic; do
 	grep -q "^$folder/" <<<"$used" || { echo "found no calls from $folder in $2" && exit 1; }
 done
 breaches=$(check_all "$@")

@@ -86,4 +86,4 @@ def prove():
 
 if __name__ == "__main__":
     prove()
-    sys.exit("\n".join(broken_links(Path(__file__).resolve().parents[1])) or None)
+    sys.exit("\n".join(broken_links(Path(__file__).resolve().parents[2])) or None)

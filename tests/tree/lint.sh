@@ -15,7 +15,7 @@ leases-survive limits manual others painters mosaic-hostile mosaic-scenes mosaic
 stall start-limits survive-aimed survive-ends survive-points survive top unprivileged upgrade-callers upgrade-user upgrade'
 
 # Python files that are older than this check.
-older_python='examples/gpus examples/leader tests/coverage fuzz/seeds harness/call harness/keep histories/check histories/crew
+older_python='examples/gpus examples/leader tests/coverage fuzz/seeds helpers/call helpers/keep histories/check histories/crew
 histories/history histories/mount histories/plant histories/process histories/run histories/sight histories/storm histories/wrong
 memory/revival memory/scarce speed/revival'
 
@@ -58,7 +58,7 @@ python_types() {
 	all=$(python_files)
 	for folder in $(xargs dirname <<<"$all" | sort -u); do
 		mapfile -t files < <(grep -x "$folder/[^/]*" <<<"$all")
-		path=tests/harness:examples flags=()
+		path=tests/harness/helpers:examples flags=()
 		[[ $folder != */file-locks ]] || path+=:tests/mount/files/file-locks
 		[[ $folder != tests* ]] || flags=(--allow-untyped-defs --allow-untyped-calls --no-warn-return-any) # tests need no annotations
 		MYPYPATH=$path mypy --strict "${flags[@]}" --scripts-are-modules --follow-imports=silent --no-error-summary \
@@ -72,19 +72,19 @@ keeps_const() {
 	local flags
 	read -ra flags < <(pkg-config --cflags fuse3 libcjson ncursesw)
 	sources core fs tools tests | grep '\.c$' | xargs grep -lE '\b(bsearch|w?memchr|(str|wcs)(r?chr|pbrk|str))\(' |
-		xargs gcc -fsyntax-only -std=gnu11 -Wwrite-strings -Werror=discarded-qualifiers -include tests/harness/const_search.h \
-			-D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DLOKT_VERSION='""' -DPAGE_FOLDER='""' -I. -Itools -I"$build" "${flags[@]}"
+		xargs gcc -fsyntax-only -std=gnu11 -Wwrite-strings -Werror=discarded-qualifiers -include tests/harness/helpers/const_search.h \
+			-D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DLOKT_VERSION='""' -DPAGE_FOLDER='""' -I. -Itools/{lokt,demos} -I"$build" "${flags[@]}"
 }
 
 # What cppcheck takes for a fault and is none: server_restart() never returns, accept4(2) may be given NULL, and TINTS is
 # no tint.
 wrong=(nullPointerRedundantCheck:fs/files/{locks/hold,common/text}_file.c memleak:fs/orphans/orphan.c
-	nullPointer:fs/supervisor/upgrade/control.c arrayIndexOutOfBoundsCond:tools/mosaic/screen/paint.c)
+	nullPointer:fs/supervisor/upgrade/control.c arrayIndexOutOfBoundsCond:tools/demos/mosaic/screen/paint.c)
 
 rc=0
 sources core fs tools tests | xargs clang-format --dry-run --Werror || rc=1
 keeps_const || rc=1
-cppcheck --quiet --enable=warning,portability --std=c11 -j 2 -D_GNU_SOURCE -I. -Icore -Itools --library=gnu \
+cppcheck --quiet --enable=warning,portability --std=c11 -j 2 -D_GNU_SOURCE -I. -Icore -Itools/{lokt,demos} --library=gnu \
 	--include="$(pkg-config --variable=includedir libcjson)/cjson/cJSON.h" "${wrong[@]/#/--suppress=}" \
 	--error-exitcode=1 core fs tools || rc=1
 scripts | xargs shellcheck || rc=1

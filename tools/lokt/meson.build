@@ -1,4 +1,4 @@
-# The lokt command. The playground links base/ too.
+# The lokt command. The playground links base/ too. ../demos/ and ../packaging/image/ add `lokt demo`.
 base_sources = files(
   'base/args.c', 'base/demo_dir.c', 'base/duration.c', 'base/follow.c', 'base/help.c', 'base/interrupter.c', 'base/json.c',
   'base/json_exact.c', 'base/library.c', 'base/lines.c', 'base/moment.c', 'base/output.c', 'base/processes.c', 'base/prose.c',
@@ -66,25 +66,7 @@ lokt_sources = files(
 # The page of lokt jobs --html is part of the program. Meson itself needs Python.
 lokt_sources += custom_target('page_parts.c', output: 'page_parts.c', command: [find_program('python3'), '@INPUT@', '@OUTPUT@'],
   input: ['commands/jobs/page/embed.py', 'commands/jobs/page/page.html', 'commands/jobs/page/style.css', 'commands/jobs/page/script.js'])
-mosaic_sources = files(
-  'mosaic/amount.c', 'mosaic/board.c', 'mosaic/colour.c', 'mosaic/crew.c', 'mosaic/demo.c', 'mosaic/escape.c',
-  'mosaic/findings.c', 'mosaic/hooks.c', 'mosaic/hosts.c', 'mosaic/mosaic.c', 'mosaic/order.c', 'mosaic/padlock.c',
-  'mosaic/plan.c', 'mosaic/play.c', 'mosaic/private.c', 'mosaic/records.c', 'mosaic/reports.c', 'mosaic/run.c',
-  'mosaic/summary.c', 'mosaic/tail.c', 'mosaic/verdict.c', 'mosaic/verify.c', 'mosaic/watch.c',
-  'mosaic/paint/claims.c', 'mosaic/paint/fence.c', 'mosaic/paint/ledger.c', 'mosaic/paint/next.c', 'mosaic/paint/picture.c',
-  'mosaic/paint/single.c', 'mosaic/paint/tile.c', 'mosaic/paint/twophase.c', 'mosaic/paint/wait.c', 'mosaic/paint/wake.c',
-  'mosaic/paint/worker.c',
-  'mosaic/screen/depth.c', 'mosaic/screen/flow.c', 'mosaic/screen/grid.c', 'mosaic/screen/help.c', 'mosaic/screen/layout.c',
-  'mosaic/screen/lists.c', 'mosaic/screen/paint.c', 'mosaic/screen/plain.c', 'mosaic/screen/side.c', 'mosaic/screen/tiles.c',
-  'mosaic/screen/view.c',
-)
-lokt_needs = [base, dependency('ncursesw', static: static), dependency('threads')]
-
-static_sources = static ? files('image/names.c') : []
-if static
-  terminfo = run_command('infocmp', '-0', '-q', '-Q2', 'xterm', check: true).stdout().strip().split()[-1]
-  lokt_needs += declare_dependency(compile_args: '-DLOKT_TERMINFO="@0@"'.format(terminfo))
-  lokt_sources += static_sources + files('image/demo.c')
-else
-  lokt_sources += mosaic_sources + files('base/digest.c')
+if not static
+  lokt_sources += files('base/digest.c')
 endif
+lokt_needs = [base, dependency('ncursesw', static: static), dependency('threads')]

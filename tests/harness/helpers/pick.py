@@ -23,7 +23,7 @@ def runs(test, path):
 
 def lies_in(test, folder):
     """Returns true if the test's script is below this folder of the tree, or its program below that folder of the build."""
-    words = [os.path.normpath(word) for word in test["cmd"] if not word.endswith("/harness/strict")]
+    words = [os.path.normpath(word) for word in test["cmd"] if not word.endswith("/harness/helpers/strict")]
     return any(f"/{os.path.relpath(folder)}/" in word for word in words)
 
 

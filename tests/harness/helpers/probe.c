@@ -1,4 +1,4 @@
-/* The command of tests/compare. It connects to a Unix socket, and reports each signal that it catches as one byte.
+/* The command of tests/stories/compare. It connects to a Unix socket, and reports each signal that it catches as one byte.
  *
  *	lokt-probe SOCKET catch|default   catches all signals, or only the markers SIGWINCH and SIGRTMAX
  *	lokt-probe --odd COMMAND…         runs the command with unusual limits, signals, descriptors and variables

@@ -1,4 +1,4 @@
-"""Starts etcd and mounts, and waits for them. For histories/, promises/ and speed/fleet, which have this folder on their path.
+"""Starts etcd and mounts, and waits for them. For stories/, promises/ and speed/, which have this folder on their path.
 
 A failure is a RuntimeError that says what failed. The caller ends each process that it starts.
 """
@@ -18,7 +18,7 @@ from typing import IO, Any, Callable, Optional, Sequence, TypeVar, Union
 T = TypeVar("T")
 Process = subprocess.Popen[bytes]
 
-CACHE = Path(__file__).resolve().parents[2] / ".cache"  # tools/deps unpacks the programs that the machine lacks
+CACHE = Path(__file__).resolve().parents[3] / ".cache"  # tools/deps unpacks the programs that the machine lacks
 os.environ["PATH"] += f":/usr/sbin:/sbin:{CACHE}/bin"
 ETCD = os.environ.get("ETCD", "etcd")
 PATIENCE = 60  # seconds; faults may be in the way meanwhile

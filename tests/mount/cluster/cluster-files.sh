@@ -42,7 +42,7 @@ for folder in run files; do
 	same "$folder/" "$(tree c/$folder)" "$(tree a/$folder)"
 done
 
-check "removed files" python3 "$lib_tree/tests/harness/removed.py" "$T/a" "$T/b"
+check "removed files" python3 "$lib_tree/tests/harness/helpers/removed.py" "$T/a" "$T/b"
 at a && at c
 check "listings" listings_follow "$T/a" "$T/b"
 

@@ -6,7 +6,7 @@
 need python3 cc
 
 number=$(echo SYS_ioctl | cc -E -P -include sys/syscall.h - | tail -n 1)
-filtered=(python3 "$lib_tree/tests/harness/sandbox.py" eperm "$number" "$LOKT")
+filtered=(python3 "$lib_tree/tests/harness/helpers/sandbox.py" eperm "$number" "$LOKT")
 "${filtered[@]}" --version || skip "this kernel has no seccomp"
 etcd_start 1 --unsafe-no-fsync
 host_start a session_ttl=1m

@@ -6,7 +6,7 @@
 lokt_start
 cd "$T" || exit 1
 mkdir bin
-ln -s "$LOKT" "$lib_tree/tests/harness/crontab" bin
+ln -s "$LOKT" "$lib_tree/tests/harness/helpers/crontab" bin
 printf '%s\n' "LOKT_MOUNT=$M" '@daily ./backup.sh' >~/.crontab
 export PATH=$T/bin:$PATH LOKT_MOUNT=$M BRANCH=feature/login LOKT_ROOT=$T/root
 for job in backup build; do

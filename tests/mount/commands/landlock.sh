@@ -6,7 +6,7 @@
 
 need python3
 mkdir work
-cp "$lib_tree/tests/harness/sandbox.py" "$LOKT" .
+cp "$lib_tree/tests/harness/helpers/sandbox.py" "$LOKT" .
 sandbox=(python3 sandbox.py landlock work)
 "${sandbox[@]}" true || skip "this kernel has no Landlock"
 lokt_start "$(for_others)"

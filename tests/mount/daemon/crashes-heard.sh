@@ -29,7 +29,7 @@ told '+inner.sh:2: same traced'
 told "The test's files are in $(echo "$T"/lokt-test.*)"
 
 echo 'smae a b c; true' >alone.sh
-refute "a script without lib.sh passes with an unknown command" "$lib_tree/tests/harness/strict" ./alone.sh
+refute "a script without lib.sh passes with an unknown command" "$lib_tree/tests/harness/helpers/strict" ./alone.sh
 
 cat >faulty.c <<'END'
 #include <assert.h>

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: both long
 # Checks on a simulated older kernel that a holder keeps its lock, and that no other process keeps that lock held.
-# harness/older.c lists what such a kernel lacks.
+# harness/helpers/older.c lists what such a kernel lacks.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 [ "$(id -u)" = 0 ] || skip "older.c needs root"

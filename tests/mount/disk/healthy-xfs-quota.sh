@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: once extra release kernel
 # Under a quota, a log on an XFS with parent pointers takes no runway, and gives back the one that 0.13.0 took. If this kernel lacks
-# XFS quotas, run the test with tests/vm/run on Linux 6.12 or later.
+# XFS quotas, run the test with tests/platforms/vm/run on Linux 6.12 or later.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/brim-lib.sh" || exit 1
 

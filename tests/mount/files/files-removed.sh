@@ -6,7 +6,7 @@
 . "$lib_tree/tests/harness/files-lib.sh" || exit 1
 
 lokt_start
-check "removed files" python3 "$lib_tree/tests/harness/removed.py" "$M" "$M"
+check "removed files" python3 "$lib_tree/tests/harness/helpers/removed.py" "$M" "$M"
 lokt_started
 wait_until 10 no_strays || fail "contents are left: $(ls "$S/contents")"
 

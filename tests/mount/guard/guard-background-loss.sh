@@ -6,7 +6,7 @@
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
 
 pidfd_getfd=438
-filter=(python3 "$lib_tree/tests/harness/sandbox.py" seccomp "$pidfd_getfd")
+filter=(python3 "$lib_tree/tests/harness/helpers/sandbox.py" seccomp "$pidfd_getfd")
 "${filter[@]}" true || skip "this kernel has no seccomp filters"
 lokt_start
 export LOKT_MOUNT=$M

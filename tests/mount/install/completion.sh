@@ -5,7 +5,7 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need script zsh fish
-share=$lib_tree/tools/share
+share=$lib_tree/tools/packaging/share
 lokt_start
 exec 7>"$L/db" 8>"$L/deploy"
 "$LOKT" guard nightly+cold --mount "$M" -- true

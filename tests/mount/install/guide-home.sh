@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need rsync setsid
-mkdir -p ~/.local/bin && cp "$LOKT" "$lib_tree/tests/harness/crontab" ~/.local/bin
+mkdir -p ~/.local/bin && cp "$LOKT" "$lib_tree/tests/harness/helpers/crontab" ~/.local/bin
 export LOKT_MOUNT=$M
 lokt_start
 

@@ -35,7 +35,7 @@ by() {
 # recipe TEXT [EDIT]: prints the guide's only block with this text. Of a crontab it prints the variables and that line.
 recipe() {
 	local block
-	block=$("$lib_tree/tests/harness/manual" block "$T/guide.md" "$1") || fail "the guide has no single block with $1"
+	block=$("$lib_tree/tests/harness/helpers/manual" block "$T/guide.md" "$1") || fail "the guide has no single block with $1"
 	awk -v text="$1" '!/^[0-9*]/ || index($0, text)' <<<"$block" |
 		sed -E "s/^[0-9*]\S* +(\S+ +){4}//; s,(/srv|\.)/([a-z]+\.sh),$T/srv/\2,g; s,/home/ada,$T/home,; ${2-}"
 }

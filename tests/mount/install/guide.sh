@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: once
 # Every block of the guide runs as it stands and prints what the guide shows, for an ordinary user and for root.
-# harness/transcript.py has the rules. readme.sh and root-install.sh run tools/install and lokt cron, and first-day.sh the timer.
+# harness/helpers/transcript.py has the rules. readme.sh and root-install.sh run tools/install and lokt cron, and first-day.sh the timer.
 # guide-lock-files.sh protects and clears the mount point, guide-ssh.sh runs the line for ssh, and whenever.sh the Ruby.
 # guide-ci-steps.sh runs the pipeline. cluster-month.sh runs the rolling reboots, and cluster-taught-checks.sh the script that asks who leads.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
@@ -30,7 +30,7 @@ follow() {
 	: >"$home/rows.csv"
 	chown -R "$1" "$home"
 	count=$(env -C "$home" -u XDG_STATE_HOME -u LOKT_OWNER -u LOKT_AGENT_ID HOME="$home" PATH="$home/.local/bin:$PATH" \
-		TMPDIR="$T" PYTHONUTF8=1 BRANCH=feature/login python3 "$lib_tree/tests/harness/transcript.py" "$guide" "${rules[@]}" \
+		TMPDIR="$T" PYTHONUTF8=1 BRANCH=feature/login python3 "$lib_tree/tests/harness/helpers/transcript.py" "$guide" "${rules[@]}" \
 		"${@:2}") || fail "the guide is wrong for $1"
 	same "the commands in the guide" 104 "$count"
 }

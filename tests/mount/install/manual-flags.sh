@@ -53,8 +53,8 @@ for command in "${commands[@]}"; do
 	[ "$command" = demo ] || described "$command" lokt.1 "lokt $command"
 done
 for demo in mosaic playground "playground bench"; do
-	[ "$demo" = mosaic ] || [ -x "$LOKT_BUILD/tools/playground/lokt-playground" ] || continue
-	described "demo $demo" "$lib_tree/tools/${demo/ //}/README.md" "The command"
+	[ "$demo" = mosaic ] || [ -x "$LOKT_BUILD/tools/demos/playground/lokt-playground" ] || continue
+	described "demo $demo" "$lib_tree/tools/demos/${demo/ //}/README.md" "The command"
 done
 
 # Each flag and mount option of loktfs has a list item, and each item is in the help. SELinux's options are the kernel's.

@@ -7,7 +7,7 @@
 
 guest_make
 install -m 755 "$LOKTFS" "$G/usr/sbin/loktfs"
-sed 's,@sbindir@,/usr/sbin,; /^Wants=/d; s/^RestartSec=.*/RestartSec=1h/' "$lib_tree/tools/share/loktfs@.service.in" \
+sed 's,@sbindir@,/usr/sbin,; /^Wants=/d; s/^RestartSec=.*/RestartSec=1h/' "$lib_tree/tools/packaging/share/loktfs@.service.in" \
 	>"$G/etc/systemd/system/loktfs@.service"
 guest_boot || skip "systemd-nspawn cannot boot here: $(tail -n 1 "$T/daemon.log")"
 unit=loktfs@mnt-lokt

@@ -10,7 +10,7 @@ need ruby whenever
 export GEM_PATH=$UNPACKED/usr/share/rubygems-integration/all: # the gems that tools/deps has unpacked
 user=()
 ! is_root || { others_ready && user=(as "$ada"); }
-mkdir -p bin && mkdir -m 777 home && cp "$LOKT" "$lib_tree/tests/harness/crontab" bin
+mkdir -p bin && mkdir -m 777 home && cp "$LOKT" "$lib_tree/tests/harness/helpers/crontab" bin
 schedule=$("$MANUAL" block lokt-cron.7 job_type) || fail "lokt-cron(7) has no recipe for whenever"
 lokt_start "$(for_others)"
 

@@ -122,7 +122,7 @@ s=heavy t=heavy LoktLimitFilling@s LoktLimitFilling@t
 s=sok s~max_files=0x22;100x7
 a=ok b=cut b~max_files=99x30 LoktNotServing@b
 END
-python3 "$lib_tree/tests/harness/alert_stories.py" "$rules" samples <stories >stories.json || fail "the stories are invalid"
+python3 "$lib_tree/tests/harness/helpers/alert_stories.py" "$rules" samples <stories >stories.json || fail "the stories are invalid"
 promtool test rules stories.json >said 2>&1 || fail "$(<said)"
 while read -r alert; do
 	check "a story for $alert" grep -qw "$alert" stories

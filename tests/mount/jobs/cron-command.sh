@@ -5,7 +5,7 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
-mkdir -p bin 'my jobs' && ln -s "$LOKT" "$lib_tree/tests/harness/crontab" bin
+mkdir -p bin 'my jobs' && ln -s "$LOKT" "$lib_tree/tests/harness/helpers/crontab" bin
 PATH=$T/bin:$PATH
 lokt_start "$(for_others)"
 

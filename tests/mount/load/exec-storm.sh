@@ -2,7 +2,7 @@
 # suites: checked kernel
 # Programs keep taking locks and calling exec, while others wait, lokt status and why run, and the server crashes and is
 # upgraded. The mount must keep serving. The risk is a deadlock on kernels such as 6.1.170, which send the close-on-exec
-# while the process holds its exec lock: see tests/vm/README.md.
+# while the process holds its exec lock: see tests/platforms/vm/README.md.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 need python3 flock
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # suites: elsewhere
-# Checks that the fault test of whole jobs (tests/histories/jobs) fails on a wrong table in lokt-guard(7), on planted bugs,
+# Checks that the fault test of whole jobs (tests/stories/histories/jobs) fails on a wrong table in lokt-guard(7), on planted bugs,
 # and on old releases.
 #
 #	jobs-caught.sh [planted|releases]
@@ -10,7 +10,7 @@ need python3 node
 
 # caught CODE VERDICT ARG…: the proof exits with this code, and a line of its output begins with the verdict.
 caught() {
-	"$lib_tree/tests/histories/run" --jobs --dir "$T" "${@:3}" >"$T/out" 2>&1
+	"$lib_tree/tests/stories/histories/run" --jobs --dir "$T" "${@:3}" >"$T/out" 2>&1
 	judge $? "$T/out" "$1" "$2"
 }
 
@@ -69,7 +69,7 @@ planted() {
 releases() {
 	# This run mostly waits for its faults to end, so the others run meanwhile.
 	release 0.2.0
-	"$lib_tree/tests/histories/run" --jobs --dir "$T" --build "$old" --hosts 3 --only stall-disk stop-etcd \
+	"$lib_tree/tests/stories/histories/run" --jobs --dir "$T" --build "$old" --hosts 3 --only stall-disk stop-etcd \
 		--recipes guard every subshell --patience 15 >"$T/cluster" 2>&1 &
 	cluster=$!
 

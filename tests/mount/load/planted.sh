@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # suites: elsewhere
-# Histories of builds with faults planted in them are told from right ones: tests/histories.
+# Histories of builds with faults planted in them are told from right ones: tests/stories/histories.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need python3
-histories=$lib_tree/tests/histories
+histories=$lib_tree/tests/stories/histories
 
 # caught FAULT VERDICT OPTION…: the checker finds the fault in one of six short histories.
 caught() {

@@ -36,7 +36,7 @@ done
 told "$M"
 echo 1h >"$M/freezes/mine"
 same "the completion lists the user's mount" mine \
-	"$(bash -c '. "$0" && _lokt_list freezes' "$lib_tree/tools/share/lokt.bash")"
+	"$(bash -c '. "$0" && _lokt_list freezes' "$lib_tree/tools/packaging/share/lokt.bash")"
 
 # ---- named ----
 locks_in "$demo" job --mount "$demo"

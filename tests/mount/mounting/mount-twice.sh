@@ -39,7 +39,7 @@ told '"AT BOOT" in loktfs(8)'
 refute "the advice drops the options" grep 'systemctl enable' said
 code 1 mount --boot "$M"
 told "systemctl enable"
-install -D -m 644 "$LOKT_BUILD"/tools/share/loktfs@.service -t image/usr/lib/systemd/system
+install -D -m 644 "$LOKT_BUILD"/tools/packaging/share/loktfs@.service -t image/usr/lib/systemd/system
 check "that command" sh -c "$(sed -n "s|.*: systemctl enable|systemctl --root image enable|p" said)"
 check "the unit starts at boot" test -L "image/etc/systemd/system/multi-user.target.wants/loktfs@$(systemd-escape -p "$M").service"
 lokt_stop

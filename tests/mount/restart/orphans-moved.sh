@@ -10,7 +10,7 @@ lokt_start
 declare -A keeper=()
 for how in later wander; do
 	mkfifo "$T/$how.go"
-	python3 "$lib_tree/tests/harness/keep.py" $how "$L/$how" >"$T/$how" 2>&1 <>"$T/$how.go" &
+	python3 "$lib_tree/tests/harness/helpers/keep.py" $how "$L/$how" >"$T/$how" 2>&1 <>"$T/$how.go" &
 	keeper[$how]=$!
 	wait_until 5 grep -q has "$T/$how" || fail "$how: $(cat "$T/$how")"
 done

@@ -46,7 +46,7 @@ same "each hold ended before the next began" true "$(jq -s '[.[] | select(.name 
 need python3
 keepers=()
 keep() { # HOW: in a process that does
-	python3 "$lib_tree/tests/harness/keep.py" "$1" "$L/$1" >"$T/$1" 2>&1 < <(sleep 100) &
+	python3 "$lib_tree/tests/harness/helpers/keep.py" "$1" "$L/$1" >"$T/$1" 2>&1 < <(sleep 100) &
 	keepers+=($!)
 	wait_until 5 grep -q has "$T/$1" || fail "$1: $(cat "$T/$1")"
 }

@@ -6,7 +6,7 @@ flights exclusive
 . "$lib_tree/tests/harness/others.sh"
 
 need python3
-cp "$lib_tree/tests/harness/call.py" "$T"
+cp "$lib_tree/tests/harness/helpers/call.py" "$T"
 supervisor() {
 	jq .daemon.supervisor_pid "$M/status.json"
 }

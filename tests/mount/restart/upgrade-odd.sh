@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 need python3
-call=$lib_tree/tests/harness/call.py
+call=$lib_tree/tests/harness/helpers/call.py
 # odd NAME: such a program; see odd.c.
 odd() {
 	[ -e "$T/$1" ] || cp "$LOKT_BUILD/lokt-odd" "$T/$1"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests the static lokt and Lokt's image under containerd: as a job, as the daemon, and with wrongly mounted volumes.
-. "$(dirname "$0")/../harness/lib.sh" || exit 1
-. "$lib_tree/tests/containers/node-lib.sh" || exit 1
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/platforms/containers/node-lib.sh" || exit 1
 . "$lib_tree/tests/harness/terminal.sh" || exit 1
 N=/run/lokt/mnt
 export LOKT_MOUNT=$N

@@ -3,16 +3,16 @@
 # run, and jobs survive an update from the release 0.2.0. Rounds of faults follow. LOKT_NODE is `single` or `cluster`; a
 # cluster has a second host outside Kubernetes. LOKT_ROUNDS is 6 by default, one round for each fault. A single node uses
 # the manifests of the release 0.3.0, which must work with today's image.
-. "$(dirname "$0")/../harness/lib.sh" || exit 1
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
 need kubelet kube-apiserver kube-controller-manager kube-scheduler kubectl etcd openssl
 manifests=$("$lib_tree/tests/promises/commit-of" 0.3.0)
 release=$("$lib_tree/tests/promises/build-release.sh" 0.2.0) || case $? in
 77) skip "${release#SKIP: }" ;;
 *) fail "cannot build the release" ;;
 esac
-. "$lib_tree/tests/containers/node-lib.sh" || exit 1
+. "$lib_tree/tests/platforms/containers/node-lib.sh" || exit 1
 [ -x "$CNI/bridge" ] || skip "no CNI plugins here"
-. "$lib_tree/tests/containers/kubelet-lib.sh" || exit 1
+. "$lib_tree/tests/platforms/containers/kubelet-lib.sh" || exit 1
 . "$lib_tree/tests/harness/etcd-lib.sh" || exit 1
 N=/run/lokt/mnt R=/run/lokt/referee
 export LOKT_MOUNT=$N
@@ -60,7 +60,7 @@ update_await() {
 kubernetes_start
 # The release's image has shared libraries, and the new one has none.
 shell_copy "$T/old" && program_copy "$T/old" "$release/loktfs" usr/sbin && touch -d 2020-01-01 "$T/old/usr/sbin/loktfs"
-git -C "$lib_tree" show "$manifests:tools/image/loktfs-node" | install /dev/stdin "$T/old/usr/sbin/loktfs-node"
+"$lib_tree/tests/promises/packaging-of" "$manifests" image/loktfs-node | install /dev/stdin "$T/old/usr/sbin/loktfs-node"
 check "the image of the release" image_import "$T/old" localhost/lokt:old
 
 # ---- as they come, the manifests refuse to give each node locks of its own ----

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # loktfs-node without Kubernetes: which program serves after updates, rollbacks and restarts, on a disk that is noexec.
-. "$(dirname "$0")/../harness/lib.sh" || exit 1
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
 need busybox
 is_root || skip "a node needs root"
 own_pids env
 for folder in /run /var/lib /usr/sbin /dev/shm; do check "a private $folder" mount -t tmpfs -o mode=755 none $folder; done
 mount -o remount,noexec /var/lib && mkdir /var/lib/lokt bin && touch /usr/sbin/loktfs-node
-N=/run/lokt/mnt node=(busybox sh "$lib_tree/tools/image/loktfs-node")
+N=/run/lokt/mnt node=(busybox sh "$lib_tree/tools/packaging/image/loktfs-node")
 version=$("$LOKT" --version | cut -d' ' -f2)
 export LOKT_EACH_NODE_ALONE=yes LOKT_FOLLOW_IMAGE=yes
 
@@ -30,7 +30,7 @@ start() {
 	daemon=$!
 	wait_until 10 cat $N/status.json || fail "the daemon does not start"
 }
-scrape() { PATH=$T/slow:$LOKT_BUILD:$PATH busybox sh "$lib_tree/tools/image/metrics" | cat >said; }
+scrape() { PATH=$T/slow:$LOKT_BUILD:$PATH busybox sh "$lib_tree/tools/packaging/image/metrics" | cat >said; }
 
 start 2
 check "an update" update 3

@@ -5,9 +5,9 @@
 #	$NODES   the numbers of the nodes: as many as LOKT_NODES, or one       $T/examples   a copy, for the lines of the manual
 
 need kubelet kube-apiserver kube-controller-manager kube-scheduler kubectl coredns etcd etcdctl openssl
-. "$lib_tree/tests/containers/node-lib.sh" || exit 1
+. "$lib_tree/tests/platforms/containers/node-lib.sh" || exit 1
 [ -x "$CNI/bridge" ] || skip "no CNI plugins here"
-. "$lib_tree/tests/containers/kubelet-lib.sh" || exit 1
+. "$lib_tree/tests/platforms/containers/kubelet-lib.sh" || exit 1
 NODES=$(seq "${LOKT_NODES:-1}") R=$T/referee N=/run/lokt/mnt
 export AS_GKE=yes
 declare -a node_init=()

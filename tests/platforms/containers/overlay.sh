@@ -2,9 +2,9 @@
 # Runs the commands in the section KUBERNETES of lokt-containers(7) as printed, from the installation to the removal.
 # With LOKT_NODES=3 it also replaces a member of etcd, and installs again.
 export LOKT_TEST_LIMIT=${LOKT_TEST_LIMIT:-1800}
-. "$(dirname "$0")/../harness/lib.sh" || exit 1
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
 need kube-prometheus curl
-. "$lib_tree/tests/containers/nodes-lib.sh" || exit 1
+. "$lib_tree/tests/platforms/containers/nodes-lib.sh" || exit 1
 
 in_pod() { kubectl -n lokt exec ds/loktfs -- lokt "$@"; }
 waiting() { on 1 cat "$N/status/$1.json" | jq -e ".waiters | length == $2"; }

@@ -2,8 +2,8 @@
 # The long proof of lokt-containers(7): drains, crashes, restarts of etcd, updates and rollbacks on three nodes.
 # README.md has its rules. It measures times, so it needs an idle machine, and is no part of tools/test.
 export LOKT_TEST_LIMIT=${LOKT_TEST_LIMIT:-7200} LOKT_NODES=3
-. "$(dirname "$0")/../harness/lib.sh" || exit 1
-. "$lib_tree/tests/containers/nodes-lib.sh" || exit 1
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/platforms/containers/nodes-lib.sh" || exit 1
 locks=(plain grace)
 declare -A job=() longest=()
 

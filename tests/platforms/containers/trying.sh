@@ -3,7 +3,7 @@
 # tools/test in its shell. containerd stands in for Docker, since it has the same default capabilities, filter of system
 # calls and masked paths.
 export LOKT_TEST_LIMIT=${LOKT_TEST_LIMIT:-2400}
-. "$(dirname "$0")/../harness/lib.sh" || exit 1
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/debian-lib.sh" || exit 1
 
 need containerd ctr runc git

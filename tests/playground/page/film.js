@@ -1,4 +1,4 @@
-// Drives the playground's page for the film of tools/playground/record. Writes playground.png, the frames, and a list of
+// Drives the playground's page for the film of tools/demos/playground/record. Writes playground.png, the frames, and a list of
 // the frames for ffmpeg to a folder.
 import { writeFileSync } from 'node:fs';
 import { agreed, browser, click, exceeds, laptop, leader, open, sees, urls } from './browser.js';

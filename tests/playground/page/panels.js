@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { Chain } from '../../../tools/playground/page/lib/chain.js';
-import { Comparison } from '../../../tools/playground/page/lib/comparison.js';
+import { Chain } from '../../../tools/demos/playground/page/lib/chain.js';
+import { Comparison } from '../../../tools/demos/playground/page/lib/comparison.js';
 import { agreed, card, click, exceeds, figure, leader, laptop, open, sees, shoot, urls } from './browser.js';
 
 /** Waits until a canvas has a pixel in one of the style sheet's colours, within a share of its width from the left. */

@@ -4,7 +4,7 @@
 promises=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
 SAMPLES=$(realpath -e "${folder:-${2:-$promises}}") || exit 1
 . "$promises/../harness/lib.sh" || exit 1
-export PYTHONPATH=$promises:$promises/../harness SAMPLES WORK=$T/work DAEMON_LOG=$T/daemon.log
+export PYTHONPATH=$promises:$promises/../harness/helpers SAMPLES WORK=$T/work DAEMON_LOG=$T/daemon.log
 export LOKT_MOUNT=$WORK/m PATH=$LOKT_BUILD:$PATH ETCDCTL_API=3
 unset LOKT_OWNER LOKT_AGENT_ID NOTIFY_SOCKET
 umask 022

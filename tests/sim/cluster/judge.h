@@ -1,4 +1,4 @@
-/* Declares the judge, the code that checks the invariants in tests/cluster/README.md. It sees all hosts at once.
+/* Declares the judge, the code that checks the invariants in tests/sim/cluster/README.md. It sees all hosts at once.
  *
  * The judge applies the cluster's log to `observer`, its own copy of the replicated state machine. In this file, a job's
  * outcome is its exit code or signal, and a request's outcome is the state machine's answer. */
@@ -7,7 +7,7 @@
 
 #include "process.h"
 #include "store.h"
-#include "tests/sim/fold.h"
+#include "tests/sim/server/fold.h"
 
 /* judge.c checks the answers that processes get. */
 
@@ -134,7 +134,7 @@ void judge_beats(const struct etcd_call *call);
  * elders, since no host scans beats then. */
 void judge_idle(uint64_t time);
 
-/* judge_jobs.c checks the job records against the reference model in tests/sim/fold.h. */
+/* judge_jobs.c checks the job records against the reference model in tests/sim/server/fold.h. */
 
 /* True if this run checks the job records. Set this flag before the cluster reaches rules version 5, the first version with
  * job records. */

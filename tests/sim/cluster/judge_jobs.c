@@ -1,5 +1,5 @@
 /* Checks the job records. The audit lines must match what the processes did. Each host's job records must match those that
- * the reference model, tests/sim/fold.h, computes from the audit lines. See judge.h. */
+ * the reference model, tests/sim/server/fold.h, computes from the audit lines. See judge.h. */
 #include <limits.h>
 
 #include "core/view/jobs.h"

@@ -6,7 +6,7 @@ cluster_sim = files(
   'beat_stories.c', 'judge_beat.c', 'judge_series.c', 'series_stories.c', 'quiet_stories.c', 'slow_stories.c',
 )
 cluster_sim += files('cooldown_stories.c', 'job_stories.c', 'load_stories.c', 'member_stories.c', 'rate_stories.c', 'reader_stories.c', 'runner_stories.c')
-cluster_sim += files('job_acts.c', 'judge_jobs.c', 'record_stories.c', 'rights_stories.c', '../sim/fold.c', '../sim/fold_json.c')
+cluster_sim += files('job_acts.c', 'judge_jobs.c', 'record_stories.c', 'rights_stories.c', '../server/fold.c', '../server/fold_json.c')
 cluster_sim += files('freeze_acts.c', 'judge_freeze.c', 'label_stories.c', 'etcd_id_stories.c', 'judge_trouble.c', 'trouble_stories.c')
 cluster_sim += files('older_stories.c', 'copy_stories.c')
 cluster_heap = '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free'
@@ -32,15 +32,15 @@ endif
 
 cluster_plant = find_program('plant.py')
 cluster_planted = []
-foreach source : cluster_sources + files('../../core/state/claim.c', '../../core/rules/hold.c', '../../core/rules/lease.c',
-    '../../core/rules/slot.c', '../../core/rules/hosts.c', '../../core/rules/jobs.c', '../../core/rules/declare.c',
-    '../../core/rules/arrival.c',
-    '../../core/restore/replica.c')
+foreach source : cluster_sources + files('../../../core/state/claim.c', '../../../core/rules/hold.c', '../../../core/rules/lease.c',
+    '../../../core/rules/slot.c', '../../../core/rules/hosts.c', '../../../core/rules/jobs.c', '../../../core/rules/declare.c',
+    '../../../core/rules/arrival.c',
+    '../../../core/restore/replica.c')
   cluster_planted += custom_target(input: source, output: 'planted_' + import('fs').name(source),
-    command: [cluster_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: ['plant.py', '../harness/planting.py'])
+    command: [cluster_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: ['plant.py', '../../harness/helpers/planting.py'])
 endforeach
 cluster_planted_lib = static_library('cluster-planted', cluster_planted, dependencies: core,
-  include_directories: include_directories('../../fs/cluster', '../../fs/cluster/machine', '../../core/state', '../../core/rules'),
+  include_directories: include_directories('../../../fs/cluster', '../../../fs/cluster/machine', '../../../core/state', '../../../core/rules'),
   implicit_include_directories: false, override_options: ['b_lto=false', 'optimization=0'])
 lokt_cluster_planted = executable('lokt-cluster-planted', objects: lokt_cluster_sim.extract_objects(cluster_sim),
   link_whole: cluster_planted_lib, link_args: cluster_heap, dependencies: core, override_options: 'b_lto=false')

@@ -13,7 +13,7 @@ import subprocess
 import sys
 from typing import Any
 
-sys.path.append(os.path.join(sys.path[0], "../harness"))
+sys.path.append(os.path.join(sys.path[0], "../../harness/helpers"))
 
 import planting
 

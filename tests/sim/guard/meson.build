@@ -3,14 +3,14 @@ if get_option('b_sanitize') != 'none'
   subdir_done()
 endif
 
-guard_folder = '../../tools/commands/guard'
+guard_folder = '../../../tools/lokt/commands/guard'
 guard_plant = find_program('plant.py')
 guard_sources = []
 guard_planted = []
 foreach name : ['confirm.c', 'courier.c', 'early.c', 'margin.c', 'renewer.c', 'sublease.c', 'supervise.c', 'warden.c', 'warden_loop.c', 'watchdog.c']
   guard_sources += files(guard_folder / name)
   guard_planted += custom_target(input: guard_folder / name, output: 'planted_' + name,
-    command: [guard_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: ['plant.py', '../harness/planting.py'])
+    command: [guard_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: ['plant.py', '../../harness/helpers/planting.py'])
 endforeach
 
 # Its functions have the parameters of those that they replace.

@@ -10,7 +10,7 @@ It exits with 0 if every bug was planted or caught, and with 1 otherwise.
 import os
 import sys
 
-sys.path.append(os.path.join(sys.path[0], "../harness"))
+sys.path.append(os.path.join(sys.path[0], "../../harness/helpers"))
 
 import planting
 

@@ -1,5 +1,5 @@
 /* Simulates the lock service as lokt(5) and lokt-cluster(7) describe it. This file replaces the functions of
- * tools/client/ that guard calls. */
+ * tools/lokt/client/ that guard calls. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,9 +1,9 @@
 # These link few files, so that the suite `core` does not compile the whole daemon.
 foreach name, source : {
-  'backlog_test': files('../../fs/log/backlog.c'),
-  'carry_layout_test': files('../../fs/carry/carry.c', '../../fs/carry/spool.c'),
-  'comeback_test': files('../../fs/supervisor/comeback/choice.c'),
-  'restarts_test': files('../../fs/supervisor/restarts.c')}
+  'backlog_test': files('../../../fs/log/backlog.c'),
+  'carry_layout_test': files('../../../fs/carry/carry.c', '../../../fs/carry/spool.c'),
+  'comeback_test': files('../../../fs/supervisor/comeback/choice.c'),
+  'restarts_test': files('../../../fs/supervisor/restarts.c')}
   test(name, executable(name, name + '.c', source, link_with: core_story, dependencies: [core, fuse]),
     suite: ['core', 'checked', 'first'], timeout: limit)
 endforeach

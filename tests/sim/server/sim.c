@@ -301,7 +301,7 @@ int main(int argc, char **argv)
 		if (flag_read(&plan, argv[i]))
 			continue;
 		if (i + 1 == argc || !option_read(&plan, argv[i], argv[i + 1])) {
-			fprintf(stderr, "lokt-sim: '%s'? see the head of tests/sim/sim.c\n",
+			fprintf(stderr, "lokt-sim: '%s'? see the head of tests/sim/server/sim.c\n",
 				argv[i]);
 			return 64;
 		}

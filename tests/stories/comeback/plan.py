@@ -45,7 +45,7 @@ def story_draw(seed: int, systemd: bool) -> list[str]:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(prog='tests/comeback/run')
+    parser = argparse.ArgumentParser(prog='tests/stories/comeback/run')
     parser.add_argument('--stories', type=int, default=20, metavar='N', help='how many to play (20)')
     parser.add_argument('--seed', type=int, default=1, help='that of the first story; the others count up (1)')
     parser.add_argument('--systemd', choices=['with', 'without', 'both'], default='both', help='both: odd seeds have it')

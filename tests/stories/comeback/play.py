@@ -49,7 +49,7 @@ def steps_play(place: Place, admin: Admin, steps: list[str]) -> None:
 
 
 def repeat_command(story: dict[str, Any]) -> str:
-    words = ['tests/comeback/run', '--systemd', 'with' if story['systemd'] else 'without']
+    words = ['tests/stories/comeback/run', '--systemd', 'with' if story['systemd'] else 'without']
     words += ['--story', '; '.join(story['steps'])] if story['seed'] is None else ['--seed', str(story['seed']), '--stories', '1']
     return shlex.join(words + ['--programs', PLAN['programs']] * bool(PLAN['programs']))
 

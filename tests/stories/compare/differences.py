@@ -94,6 +94,6 @@ RULES: dict[str, Callable[[Difference], bool]] = {
 
 def listed(manual: Path) -> dict[str, bool]:
     """Returns the rows of the manual's table, and whether flock(1) is said to have that difference too."""
-    reader = Path(__file__).resolve().parents[1] / "harness/manual"
+    reader = Path(__file__).resolve().parents[2] / "harness/helpers/manual"
     table = subprocess.check_output([reader, "table", manual.resolve(), "DIFFERENCES FROM THE BARE COMMAND"], encoding="utf-8")
     return {name: flock == "yes" for name, flock in re.findall(r"^(.+)\t(yes|no)\t", table, re.MULTILINE)}

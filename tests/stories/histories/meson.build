@@ -2,11 +2,11 @@
 lokt_life = executable('lokt-life', 'diary.c', 'life.c', override_options: unchecked)
 lokt_scribe = executable('lokt-scribe', 'diary.c', 'scribe.c', override_options: unchecked)
 planted = custom_target('planted', output: ['claim.c', 'hold.c', 'queue.c', 'jobs.c', 'rights.c', 'arrival.c'],
-  input: ['../../core/state/claim.c', '../../core/rules/hold.c', '../../core/rules/queue.c', '../../core/restore/jobs.c',
-    '../../fs/files/common/rights.c', '../../core/rules/arrival.c'],
+  input: ['../../../core/state/claim.c', '../../../core/rules/hold.c', '../../../core/rules/queue.c', '../../../core/restore/jobs.c',
+    '../../../fs/files/common/rights.c', '../../../core/rules/arrival.c'],
   command: [find_program('python3'), files('plant.py'), '@OUTDIR@', '@INPUT@'])
 loktfs_planted = executable('loktfs-planted', planted, daemon_main, commit_h, link_with: daemon_lib,
-  dependencies: [core, fuse], include_directories: include_directories('../../core/state', '../../core/rules', '../../fs/files/common'))
+  dependencies: [core, fuse], include_directories: include_directories('../../../core/state', '../../../core/rules', '../../../fs/files/common'))
 programs += [lokt_life, lokt_scribe, loktfs_planted]
 histories_run = files('run')
 foreach name, suite : {'histories': 'extra', 'planted': ['proof', 'release']}

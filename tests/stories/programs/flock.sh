@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # flock(1) with each of its flags, on a file in run/.
 here=$(cd "$(dirname "$0")" && pwd)
-. "$here/../harness/lib.sh" || exit 1
+. "$here/../../harness/lib.sh" || exit 1
 . "$here/lib.sh"
 mount_run
 LOCK=$R/job.lock

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks that common ways to use a lock file work in run/, although they cannot work in locks/ or leases/.
 here=$(cd "$(dirname "$0")" && pwd)
-. "$here/../harness/lib.sh" || exit 1
+. "$here/../../harness/lib.sh" || exit 1
 . "$here/lib.sh"
 need php zsh busybox strace
 mount_run

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Jobs in the background that lock the file $LOCK. Source ../harness/lib.sh first.
+# Jobs in the background that lock the file $LOCK. Source ../../harness/lib.sh first.
 # A job prints "in" once it has the lock, and keeps the lock until it reads a line. The command `work` does both, also
 # where its caller redirects it. A job has a name, and its output is in NAME.out in the current directory.
 

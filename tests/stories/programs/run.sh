@@ -3,7 +3,7 @@
 #
 #	run.sh [NAME…]
 here=$(cd "$(dirname "$0")" && pwd)
-. "$here/../harness/lib.sh" || exit 1
+. "$here/../../harness/lib.sh" || exit 1
 . "$here/lib.sh"
 need flock lockfile dotlockfile procmail rsnapshot rsync logrotate git apt-get python3 node ruby perl php javac \
 	zsh dash busybox ksh fish

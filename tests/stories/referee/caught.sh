@@ -4,7 +4,7 @@
 set -u
 here=$(dirname "$0")
 [ "$(id -u)" = 0 ] || { echo "SKIP: the referee needs root" && exit 77; }
-old=$("$here/../promises/build-release.sh" 0.5.0) || { code=$? && echo "$old" && exit $code; }
+old=$("$here/../../promises/build-release.sh" 0.5.0) || { code=$? && echo "$old" && exit $code; }
 
 # expect CODE TEXT EVENT… [FLAG…]: with these events the referee exits with CODE, and its summary has the text.
 expect() {

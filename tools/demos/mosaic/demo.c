@@ -262,7 +262,7 @@ static int mosaic_main(int argc, char **argv)
 /* Executes lokt-playground from beside this program, from the build directory, or from PATH. */
 static int playground_main(char **argv)
 {
-	static const char *const folders[] = {"", "tools/playground/"};
+	static const char *const folders[] = {"", "tools/demos/playground/"};
 	char self[PATH_MAX] = "", path[PATH_MAX + 64];
 	static char name[] = "lokt-playground";
 

@@ -1,5 +1,5 @@
 # The playground is optional: it is built only where its libraries are installed (tools/deps playground).
-playground_needs = [base, crypto, dependency('threads')]
+playground_needs = [base, demos, crypto, dependency('threads')]
 foreach name : ['libmicrohttpd', 'libcurl', 'libcrypt']
   playground_needs += dependency(name, required: false)
   if not playground_needs[-1].found()

@@ -1,4 +1,4 @@
-/* Prints a command's --help. The shell completions in tools/share parse the list of flags in that output. */
+/* Prints a command's --help. The shell completions in tools/packaging/share parse the list of flags in that output. */
 #ifndef TOOLS_HELP_H
 #define TOOLS_HELP_H
 

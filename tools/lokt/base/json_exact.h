@@ -2,7 +2,7 @@
  *
  * cJSON keeps a number as a double, which rounds integers above 2^53. From 10^15 on it also prints an integer with 15
  * digits and an exponent, if that is nearly the same number. So all of tools/ prints with json_format(), and
- * tests/layers.sh checks that. */
+ * tests/tree/layers.sh checks that. */
 #ifndef TOOLS_JSON_EXACT_H
 #define TOOLS_JSON_EXACT_H
 

@@ -20,7 +20,7 @@
 #include "output.h"
 
 /* In a build directory, the playground's program is in this subfolder, and lokt is at the top. */
-#define BUILD_FOLDER "/tools/playground"
+#define BUILD_FOLDER "/tools/demos/playground"
 
 void sleep_ms(int64_t ms)
 {

@@ -1,7 +1,7 @@
 /* Loads ncurses at its first use. Include this file in place of <ncurses.h>, and after <term.h>.
  *
  * Each ncurses symbol that Lokt uses needs a macro below. A symbol without a macro still works, but then every command loads
- * the library at its start. tests/lean.sh detects that. */
+ * the library at its start. tests/tree/lean.sh detects that. */
 #ifndef TOOLS_TERMINAL_H
 #define TOOLS_TERMINAL_H
 

@@ -86,8 +86,8 @@ authorities_copy() {
 root_fill() {
 	mkdir -p "$1/bin" "$1/etc" && mkdir -m 1777 "$1/tmp"
 	install -D -t "$1/usr/bin" "$work/build/lokt"
-	install -D -t "$1/usr/sbin" "$work/build/loktfs" tools/image/loktfs-node
-	install -D -t "$1/usr/share/lokt/www/cgi-bin" tools/image/metrics
+	install -D -t "$1/usr/sbin" "$work/build/loktfs" tools/packaging/image/loktfs-node
+	install -D -t "$1/usr/share/lokt/www/cgi-bin" tools/packaging/image/metrics
 	install "$(command -v busybox)" "$1/bin"
 	env -u LD_PRELOAD ldd "$1/bin/busybox" 2>/dev/null | grep -o '/[^ ]*' | tee "$work/copied" | xargs -r cp -L --parents -t "$1"
 	for applet in $(busybox --list); do

@@ -1,11 +1,11 @@
 # Installs the documents, the completions and the units.
 data = get_option('prefix') / get_option('datadir')
-install_data('../../LICENSE', install_dir: data / 'doc/lokt')
+install_data('../../../LICENSE', install_dir: data / 'doc/lokt')
 # The README's pictures and links lead into the source tree, so the installed copy has none.
-configure_file(input: '../../README.md', output: 'README.md', capture: true,
+configure_file(input: '../../../README.md', output: 'README.md', capture: true,
   command: ['sed', '-E', '/^!\\[/,+1d; s/\\[([^]]*)\\]\\([^)]*\\)/\\1/g', '@INPUT@'],
   install_dir: data / 'doc/lokt')
-install_subdir('../../examples', install_dir: data / 'doc/lokt')
+install_subdir('../../../examples', install_dir: data / 'doc/lokt')
 foreach file, where : {
     'lokt.bash': 'bash-completion/completions/lokt',
     '_lokt': 'zsh/site-functions/_lokt',

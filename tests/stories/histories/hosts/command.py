@@ -51,7 +51,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--keep", action="store_true", help="keep the run's directory, as after a failure")
     parser.add_argument("--dir", default=tempfile.gettempdir(), help="where to make that directory")
     parser.add_argument("--build", metavar="DIR", help="the build directory (LOKT_BUILD, or build)",
-                        default=os.environ.get("LOKT_BUILD", str(Path(__file__).resolve().parents[3] / "build")))
+                        default=os.environ.get("LOKT_BUILD", str(Path(__file__).resolve().parents[4] / "build")))
     parser.add_argument("--loktfs", metavar="FILE", help="another daemon than the build's")
     parser.add_argument("--from", dest="old", metavar="DIR", help="begin on the loktfs of this older build, and upgrade under faults")
     args = parser.parse_args()

@@ -159,7 +159,7 @@ class Host(Mount):
         self.diary.write("up")
 
     def jump(self, wall: int = 0, boot: int = 0) -> None:
-        """Moves the daemon's wall clock and CLOCK_BOOTTIME by so many seconds. See tests/harness/fault.c."""
+        """Moves the daemon's wall clock and CLOCK_BOOTTIME by so many seconds. See tests/harness/helpers/fault.c."""
         self.wall += wall
         self.boot += boot
         fresh = self.clocks.with_suffix(".new")

@@ -50,7 +50,7 @@ def parser() -> Parser:
     parser.add_argument("--keep", action="store_true", help="keep the run's directory, as after a failure")
     parser.add_argument("--dir", default=tempfile.gettempdir(), help="where to make that directory")
     parser.add_argument("--build", metavar="DIR", help="the build directory (LOKT_BUILD, or build)",
-                        default=os.environ.get("LOKT_BUILD", str(JOBS.parents[2] / "build")))
+                        default=os.environ.get("LOKT_BUILD", str(JOBS.parents[3] / "build")))
     parser.add_argument("--from", dest="old", metavar="DIR", help="begin on the loktfs of this older build, and upgrade under faults")
     return parser
 

@@ -24,7 +24,7 @@ from .recipes import WATCH_MS
 JOBS = Path(__file__).resolve().parent
 WORKING = 3  # hosts with jobs. Any others join first and stay elders, so that hosts with jobs beat.
 
-# Debian's Python and Node have the libraries. They come first, as in tests/programs.
+# Debian's Python and Node have the libraries. They come first, as in tests/stories/programs.
 PROGRAMS = {"PATH": f"/usr/bin:/bin:{os.environ.get('PATH', '')}", "NODE_PATH": f"/usr/share/nodejs:{CACHE}/root/usr/share/nodejs",
             "PYTHONPATH": f"{CACHE}/root/usr/lib/python3/dist-packages"}
 

@@ -8,8 +8,8 @@ from typing import Callable, Iterable, TypeVar
 
 from .recipes import GUARD, RECIPES, Recipe
 
-MANUAL = Path(__file__).resolve().parents[3] / "tools/docs/lokt-guard.7.md"
-READER = Path(__file__).resolve().parents[2] / "harness/manual"
+MANUAL = Path(__file__).resolve().parents[4] / "tools/docs/lokt-guard.7.md"
+READER = Path(__file__).resolve().parents[3] / "harness/helpers/manual"
 SAFETY, PROGRESS = "WHICH RECIPE IS SAFE", "WHICH JOB SURVIVES"
 AIMED = {"signal", "break"}  # these faults are meant to end a job, so the second table lacks them
 # The headings of the manual that have another name here.
