@@ -115,7 +115,7 @@ brim_survives() {
 	local step holder token last
 	hold holder kept
 	last=$(brim_token) || exit
-	for step in lokt_die "lib_brim_upgrade $1/loktfs" 'lokt_kill; lokt_start' \
+	for step in lokt_die "brim_upgrade $1/loktfs" 'lokt_kill; lokt_start' \
 		"lokt_kill; LOKTFS=$1/loktfs lokt_start" 'lokt_kill; lokt_start'; do
 		eval "$step"
 		refute "after $step: a second holder" "$TRY" "open:rw:$L/kept@try" close
@@ -130,7 +130,8 @@ brim_survives() {
 	check "the log's chain" "$LOKT" --mount "$M" audit verify
 }
 
-lib_brim_upgrade() {
+# brim_upgrade LOKTFS: lets this daemon take the mount over.
+brim_upgrade() {
 	check "$1 takes over" "$1" --upgrade "$M"
 	lokt_started
 }

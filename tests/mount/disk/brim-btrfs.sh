@@ -58,7 +58,7 @@ lokt_stop
 brim_make btrfs
 LOKTFS=$unmarking/loktfs lokt_start
 same "a few grants of 0.12.0" 1000 "$(brim_grants 1000 0)"
-lib_brim_upgrade "$LOKTFS"
+brim_upgrade "$LOKTFS"
 brim_fill
 brim_writer_start
 # Btrfs keeps the short new file in its metadata, so the first line fails: see reserve.h.

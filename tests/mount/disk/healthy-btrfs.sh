@@ -43,7 +43,7 @@ mirror_attach a b
 LOKTFS=$marking/loktfs lokt_start
 same "grants of 0.13.0" 100 "$(brim_grants 100 0)"
 same "the marks of 0.13.0" CCCC "$(brim_marks)"
-lib_brim_upgrade "$LOKTFS"
+brim_upgrade "$LOKTFS"
 same "the marks after the upgrade" "" "$(brim_marks)"
 lokt_stop
 mirror_detach
