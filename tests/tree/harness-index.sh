@@ -18,7 +18,9 @@ harness/helpers/index >said 2>&1 || fail "it refuses a good library"
 
 printf '%s\n' 'bare() { :; }' '# old: its name has changed.' 'renamed() { :; }' '# terse NAME' 'terse() { :; }' >>harness/lib.sh
 echo lib_own >caller.sh
+mkdir harness/lib && echo 'apart() { :; }' >harness/lib/part.sh
 ! harness/helpers/index --check >said 2>&1 || fail "it accepts functions without a comment"
 for name in bare renamed terse lib_own; do
 	grep -q "^lib.sh: $name is not described" said || fail "it does not report $name"
 done
+grep -q "^part.sh: apart is not described" said || fail "it does not read the parts of lib.sh"
