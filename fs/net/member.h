@@ -1,7 +1,7 @@
 /* Declares the private state of the etcd client, which the files of this folder share. The client keeps a connection,
  * pending calls and a login token for each etcd server (member). */
-#ifndef FS_MEMBER_H
-#define FS_MEMBER_H
+#ifndef FS_NET_MEMBER_H
+#define FS_NET_MEMBER_H
 
 #include "grpc.h"
 #include "schema.h"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The linters: the layout of C, likely faults in C, a dropped const, likely faults in shell scripts, names and types in Python,
-# and the layout and likely faults of Go.
+# The linters: the layout of C, likely faults in C, a dropped const, include guards, likely faults in shell scripts,
+# names and types in Python, and the layout and likely faults of Go.
 #
 #	lint.sh TREE BUILD
 #
@@ -76,6 +76,13 @@ keeps_const() {
 			-D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DLOKT_VERSION='""' -DPAGE_FOLDER='""' -I. -Itools/{lokt,demos} -I"$build" "${flags[@]}"
 }
 
+# guards_differ: no two headers have the same include guard, since a file could then include only one of them.
+guards_differ() {
+	sources core fs tools tests | grep '\.h$' | xargs grep -m 1 -H '^#ifndef ' |
+		awk -F ':#ifndef ' '$2 in first { print first[$2] " and " $1 " both use the guard " $2; found = 1 } { first[$2] = $1 }
+			END { exit found }'
+}
+
 # What cppcheck takes for a fault and is none: server_restart() never returns, accept4(2) may be given NULL, and TINTS is
 # no tint.
 wrong=(nullPointerRedundantCheck:fs/files/{locks/hold,common/text}_file.c memleak:fs/orphans/orphan.c
@@ -84,6 +91,7 @@ wrong=(nullPointerRedundantCheck:fs/files/{locks/hold,common/text}_file.c memlea
 rc=0
 sources core fs tools tests | xargs clang-format --dry-run --Werror || rc=1
 keeps_const || rc=1
+guards_differ || rc=1
 cppcheck --quiet --enable=warning,portability --std=c11 -j 2 -D_GNU_SOURCE -I. -Icore -Itools/{lokt,demos} --library=gnu \
 	--include="$(pkg-config --variable=includedir libcjson)/cjson/cJSON.h" "${wrong[@]/#/--suppress=}" \
 	--error-exitcode=1 core fs tools || rc=1
