@@ -124,9 +124,6 @@ void restore_remember(struct cluster *cluster);
  * and the next mount would otherwise conclude that etcd has lost data. */
 void disowned_remember(struct cluster *cluster, bool disowned);
 
-/* Copies of a virtual machine that mount only after they have started from one memory snapshot get separate sessions, but count as
- * one machine. So `ephemeral` removes their files only when the last of them has gone. */
-
 /* These give this host a new id if its state directory is a copy of another host's. last_join_update() runs before a
  * join. It checks whether another mount has joined with the id, and then saves this mount as the last to join.
  * identity_update() runs after a batch, and changes the id if the cluster has detected the copy. */

@@ -434,7 +434,9 @@ void delete_pending_mark(struct machine *machine, struct node *node);
 void delete_pending_reboot(struct machine *machine, const struct session *joiner);
 
 /* Marks for deletion the files in run/ that a host with the option `ephemeral` has created since it booted. Does
- * nothing unless `ended` was the last live session of that boot. */
+ * nothing unless `ended` was the last live session of that boot.
+ * Copies of a virtual machine that mount only after they have started from one memory snapshot get separate sessions, but share
+ * a boot. So their files go only when the last of them has left. */
 void delete_pending_depart(struct machine *machine, const struct session *ended);
 
 /* Cancels the pending deletion of the files in run/ that the host `card` created during the boot `card->boot`. Does
