@@ -11,6 +11,9 @@ add_project_arguments('-D_GNU_SOURCE', '-DLOKT_VERSION="@0@"'.format(meson.proje
 if meson.get_compiler('c').get_id() == 'gcc' and meson.get_compiler('c').version().version_compare('<12')
   add_project_arguments('-Wno-array-bounds', language: 'c')
 endif
+if get_option('b_sanitize') != 'none'
+  add_project_arguments('-DLOKT_PRECONDITIONS', language: 'c') # see fs/system/precondition.h
+endif
 
 # --default-library=static makes programs that need no library at run time, without the demos. tools/package uses it.
 static = get_option('default_library') == 'static'

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "fs/store/state_file.h"
+#include "fs/system/precondition.h"
 #include "fs/system/thread.h"
 
 /* The limit on the size of spares treats a smaller `keep` as this much, since a small log may grow by several times its
@@ -56,14 +57,24 @@ void spares_clear(struct spares *spares)
 		close(spare_take(spares, &spares->files));
 }
 
+static bool is_pinned(const struct spares *spares, const struct pin *pin)
+{
+	for (const struct pin *other = spares->pins; other; other = other->next)
+		if (other == pin)
+			return true;
+	return false;
+}
+
 void spares_pin(struct spares *spares, struct pin *pin)
 {
+	precondition(!is_pinned(spares, pin));
 	pin->next = spares->pins;
 	spares->pins = pin;
 }
 
 void spares_unpin(struct spares *spares, struct pin *pin)
 {
+	precondition(is_pinned(spares, pin));
 	struct pin **place = &spares->pins;
 
 	while (*place != pin)

@@ -6,6 +6,7 @@
 
 #include "fs/store/state_file.h"
 #include "fs/store/watermark.h"
+#include "fs/system/precondition.h"
 
 static void *sync_both(void *context)
 {
@@ -23,6 +24,9 @@ static void *sync_both(void *context)
 
 void syncer_start(struct syncer *syncer, int file, off_t size, int dir, uint64_t end)
 {
+	precondition(!syncer->running);
+	precondition(dir >= 0);
+	precondition(size < 0 || file >= 0);
 	*syncer = (struct syncer){
 		.running = true, .file = file, .size = size, .dir = dir, .end = end};
 	syncer->alone = pthread_create(&syncer->thread, NULL, sync_both, syncer) != 0;

@@ -30,7 +30,7 @@ sim_plain = get_option('b_sanitize') == 'none'
 # Its stores are told to the simulation, which has functions in the place of that sanitizer's. With LTO the linker
 # could not wrap functions of the daemon.
 sim_daemon = sim_plain ? static_library('daemon-told', daemon_sources, dependencies: [core, fuse, uplink],
-  c_args: '-fsanitize=thread', override_options: 'b_lto=false', build_by_default: false) : daemon_lib
+  c_args: ['-fsanitize=thread', '-DLOKT_PRECONDITIONS'], override_options: 'b_lto=false', build_by_default: false) : daemon_lib
 sim_sources = files(
   'acts.c', 'calls.c', 'dice.c', 'entry.c', 'files.c', 'judge.c', 'judge_cooldown.c', 'judge_lease.c',
   'judge_line.c', 'judge_log.c', 'judge_outcome.c', 'judge_queue.c', 'judge_rest.c', 'judge_state.c', 'judge_stream.c', 'judge_tree.c',

@@ -1,0 +1,16 @@
+/* Checks what a function's caller must ensure, in the builds that look for faults.
+ *
+ * The simulator, the fuzzers and the sanitized builds define LOKT_PRECONDITIONS. Installed programs do not, because a check that is
+ * itself wrong would stop a mount. They do not evaluate the condition either. assert(3) stays on in every build. */
+#ifndef FS_PRECONDITION_H
+#define FS_PRECONDITION_H
+
+#include <assert.h>
+
+#ifdef LOKT_PRECONDITIONS
+#define precondition(condition) assert(condition)
+#else
+#define precondition(condition) ((void)(0 && (condition)))
+#endif
+
+#endif
