@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# For the tests of locks on files. Source ../lib.sh first.
+# For the tests of locks on files. Source lib.sh of the harness first.
 need jq python3
 
 # stories NAME: runs the stories of NAME.py in this folder, and the commands that they pass to shell(); see harness.py.
