@@ -1,4 +1,4 @@
-"""Test cases for file locks that crash the server at each write to its log, each request and each reply. See ../dying.c."""
+"""Test cases for file locks that crash the server at each write to its log, each request and each reply. See dying.c of the harness."""
 import itertools
 import os
 from signal import SIGUSR1, SIGUSR2
