@@ -129,7 +129,14 @@ let_go "$group"
 # ---- for ever ----
 code 2 guard x -- "$LOKT" guard x -- true
 told '^lokt: x is held by .*; waiting would deadlock \(this command runs under that hold\)$'
-told 'give the inner guard --reenter; inner jobs then do not block each other'
+for names in x x a+b; do # a repeated refusal is not logged
+	code 2 guard "$names" -- "$LOKT" guard "$names" -- true
+	told 'give the inner guard --reenter; inner jobs then do not block each other'
+done
+for flag in --no-fork --overdue-after=1h --quiet; do
+	code 2 guard y -- "$LOKT" guard y "$flag" -- true
+	refute "--reenter is advised with $flag" grep -e --reenter "$T/said"
+done
 code 0 guard x -- "$LOKT" guard x --reenter -- true
 code 2 guard x --shared -- "$LOKT" guard x -- true
 refute "--reenter is advised where it would not help" grep -e --reenter "$T/said"

@@ -11,7 +11,6 @@
 #include "client/freeze.h"
 #include "client/mount/caller.h"
 #include "client/cluster.h"
-#include "client/hold.h"
 #include "client/declared.h"
 #include "base/duration.h"
 #include "client/mount/rights.h"
@@ -131,34 +130,16 @@ static bool timeout_confirm(
 	return recent.found;
 }
 
-/* Returns true if guard would accept --reenter with this request, and the hold above it has the mode and the slots for it. */
-static bool reenter_helps(const struct mount *mount, const struct request *request)
-{
-	bool suits = false;
-
-	if (request->overdue_ms || strchr(request->names, '+'))
-		return false;
-	cJSON *status = mount_status(mount, request->names);
-
-	json_each(holder, status, "holders")
-		suits |= holder_suits(holder, request);
-	cJSON_Delete(status);
-	return suits;
-}
-
-static int deadlock_say(const struct mount *mount, enum deed deed, const struct request *request)
+static int deadlock_say(const struct mount *mount, const struct request *request)
 {
 	cJSON *event = history_last(mount, "deny", "deadlock", "pid", getpid());
-	const bool nested = json_count(event, "cycle") == 1;
-	const char *cycle = nested ? "this command runs under that hold" : cycle_text(event);
+	const char *cycle = cycle_text(event);
 
+	if (json_count(event, "cycle") == 1)
+		cycle = "this command runs under that hold";
 	cJSON_Delete(event);
-	const int code = held_say(mount, request, EDEADLK,
+	return held_say(mount, request, EDEADLK,
 		str("; waiting would deadlock%s", str_if(*cycle, " (%s)", cycle)));
-
-	if (nested && deed == DEED_HOLD && reenter_helps(mount, request))
-		say("to run under that hold, give the inner guard --reenter; " ADVICE_REENTERED);
-	return code;
 }
 
 /* For a daemon that does not say whose limit it is. */
@@ -335,7 +316,7 @@ static int request_explain(const struct mount *mount, enum deed deed, const stru
 		say("%s was not granted: a later request of yours with --latest has replaced this one",
 			names);
 		return CODE_HELD;
-	case EDEADLK: return deadlock_say(mount, deed, request);
+	case EDEADLK: return deadlock_say(mount, request);
 	case EINVAL: return invalid_say(mount, request);
 	case ENOLCK: return limit_say(mount, names, deed);
 	case EACCES:

@@ -137,6 +137,16 @@ static void guard_follow_up(const struct guard *guard, int err)
 	overdue_confirm(&grant, &guard->request, false, err);
 }
 
+/* After a refusal for a deadlock, names --reenter if guard would accept that flag and then find an ancestor's hold. */
+static void reenter_advise(struct guard *guard)
+{
+	char slots[SLOTS_TEXT];
+
+	if (!guard->quiet && !guard->no_fork && !guard->request.overdue_ms &&
+		reenter_find(&guard->duty, slots, false))
+		say("to run under that hold, give the inner guard --reenter; " ADVICE_REENTERED);
+}
+
 /* Says why the lock was not taken. Returns the exit code. */
 static int guard_refuse(struct guard *guard, int err, int64_t waited_ms)
 {
@@ -148,6 +158,8 @@ static int guard_refuse(struct guard *guard, int err, int64_t waited_ms)
 	const int code = refusal_judge(&guard->mount, lease ? DEED_LEASE : DEED_HOLD,
 		&guard->request, err, waited_ms, guard->quiet);
 
+	if (err == EDEADLK)
+		reenter_advise(guard);
 	return code == CODE_HELD ? (int)guard->refused : code;
 }
 
