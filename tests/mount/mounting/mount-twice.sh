@@ -32,14 +32,17 @@ lokt_stop
 
 # ---- where systemd is installed but does not run, root is told to enable the unit ----
 is_root && [ ! -d /run/systemd/system ] && command -v systemctl >/dev/null || exit 0
-mkdir image
 code 1 mount --boot "$M" -o "state=$S"
 lokt_started
 told '"AT BOOT" in loktfs(8)'
-refute "the advice drops the options" grep 'systemctl enable' said
-code 1 mount --boot "$M"
-told "systemctl enable"
-install -D -m 644 "$LOKT_BUILD"/tools/packaging/share/loktfs@.service -t image/usr/lib/systemd/system
-check "that command" sh -c "$(sed -n "s|.*: systemctl enable|systemctl --root image enable|p" said)"
-check "the unit starts at boot" test -L "image/etc/systemd/system/multi-user.target.wants/loktfs@$(systemd-escape -p "$M").service"
+code 1 mount --boot "$M" -o ttl=7m
+refute "the advice follows a refused option" grep 'AT BOOT' said
 lokt_stop
+
+# ---- the manual's recipe for an image ----
+install -D -m 644 "$LOKT_BUILD"/tools/packaging/share/loktfs@.service -t image/usr/lib/systemd/system
+sed -n '/^install -D .*options.conf/,/^systemctl enable/p' "$lib_tree/tools/docs/loktfs.8.md" |
+	sed 's| /etc/| image/etc/|; s/^systemctl/& --root image/' >recipe
+check "the recipe" sh -e recipe
+check "the unit starts at boot" test -L image/etc/systemd/system/multi-user.target.wants/loktfs@mnt-lokt.service
+check "the unit has the options" grep -qx 'Environment="OPTIONS=-o ttl=10m"' image/etc/systemd/system/loktfs@mnt-lokt.service.d/*.conf

@@ -291,18 +291,13 @@ static void start_advise(const char *point, bool boot)
 			advice);
 }
 
-/* Tells root how to get a mount at boot where systemd is installed but does not run, as while an image is built. The command
- * would lack the options of -o, so it is left out if there are any. */
-static void image_advise(const struct launch *launch)
+/* Tells root how to get a mount at boot where systemd is installed but does not run, as while an image is built. It offers no
+ * command, because a bare unit would lack the options of -o and the saved ones, and so have other locks. */
+static void image_advise(void)
 {
-	char unit[UNIT_ROOM], word[WORD_QUOTED];
-
-	if (geteuid() != 0 || systemd_runs() || !program_is_runnable("systemctl") ||
-		!unit_name(unit, SETUP_UNIT, launch->point))
-		return;
-	say("if this is an image that will boot with systemd, enable the unit instead, which needs no mount now; "
-	    "see \"AT BOOT\" in loktfs(8)%s",
-		str_if(!launch->wanted, ": systemctl enable %s", word_quote(word, unit)));
+	if (geteuid() == 0 && !systemd_runs() && program_is_runnable("systemctl"))
+		say("if this is an image that will boot with systemd, use systemctl enable instead, which needs no mount now; "
+		    "see \"AT BOOT\" in loktfs(8)");
 }
 
 static int mount_provide(struct launch *launch, bool named)
@@ -343,6 +338,8 @@ static int mount_run(struct launch *launch, const char *where)
 	const bool started = launch->state != POINT_SERVING;
 
 	code = mount_provide(launch, where);
+	const bool provided = code == CODE_OK;
+
 	/* Inside the user's systemd unit, skip the report, which accesses the mount. The user may be unmounting
 	 * already, and the access could make the unmount fail with EBUSY. */
 	if (code == CODE_OK && own_unit_is_caller())
@@ -358,8 +355,8 @@ static int mount_run(struct launch *launch, const char *where)
 		else if (launch->boot)
 			puts("It comes back after a reboot.");
 	}
-	if (code == CODE_ERROR && launch->boot)
-		image_advise(launch);
+	if (code == CODE_ERROR && launch->boot && (started || provided))
+		image_advise();
 	code = output_end(code);
 	if (launch->state != POINT_SERVING)
 		copy_advise(launch->point);
