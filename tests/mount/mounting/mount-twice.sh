@@ -28,6 +28,7 @@ again() {
 same "without -o" "" "$(again '')"
 same "with all options" "" "$(again ttl=10m,lease_ttl=1h)"
 same "without ttl=" "It keeps these options, which -o does not name: ttl=10m" "$(again lease_ttl=1h)"
+same "with state= alone" "It keeps these options, which -o does not name: ttl=10m,lease_ttl=1h" "$(again "state=$S")"
 lokt_stop
 
 # ---- where systemd is installed but does not run, root is told to enable the unit ----

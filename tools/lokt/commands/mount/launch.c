@@ -123,11 +123,13 @@ static void unnamed_find(struct launch *launch, const char *wanted)
 static int serving_prepare(struct launch *launch)
 {
 	char state[PATH_MAX + 8] = "", wanted[LAUNCH_OPTIONS] = "", word[WORD_QUOTED];
-	int code = CODE_OK;
+	int asked = NOT_NOTED;
 
 	server_find(launch->point, state);
 	if (launch->wanted)
-		code = code_of(options_ask(wanted, launch->point, state, launch->wanted));
+		asked = options_ask(wanted, launch->point, state, launch->wanted);
+	int code = code_of(asked);
+
 	if (code == CODE_OK)
 		code = code_of(options_ask(launch->options, launch->point, state, NULL));
 	for (const char *at = wanted; code == CODE_OK && *at; at += *at == ',') {
@@ -143,8 +145,9 @@ static int serving_prepare(struct launch *launch)
 		}
 		at += len;
 	}
+	/* If -o has only state=, `wanted` has the saved options too. */
 	if (code == CODE_OK && launch->wanted)
-		unnamed_find(launch, wanted);
+		unnamed_find(launch, asked == NOT_NOTED ? wanted : launch->wanted);
 	return code;
 }
 
