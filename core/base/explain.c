@@ -80,6 +80,8 @@ static void unknown_explain(struct piece word, unsigned folder, struct text *why
 		text_put(why, spec_options[i].word);
 		before = ", ";
 	}
+	if (!nearest) /* the @ may be part of a key, such as a mail address */
+		text_put(why, "; a text with @ is not a name, but lokt name TEXT makes one");
 }
 
 /* Writes which of the options before this one excludes it. */

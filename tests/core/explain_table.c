@@ -11,6 +11,7 @@
 #include "core/base/text.h"
 
 #define X64 "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"
+#define AT_SIGN "; a text with @ is not a name, but lokt name TEXT makes one"
 #define OPTIONS                                                                                    \
 	"options are ttl, timeout, try, shared, slots, take, owner, frozen, ignore, bind, every, " \
 	"retry, overdue, latest, idle"
@@ -27,7 +28,7 @@ static const struct {
 		{"db@tll=30s", "unknown option tll, the nearest is ttl; " OPTIONS},
 		{"db@TTL=30s", "unknown option TTL, the nearest is ttl; " OPTIONS},
 		{"db@ttl=1,tyr", "unknown option tyr, the nearest is try; " OPTIONS},
-		{"db@patience=1", "unknown option patience; " OPTIONS},
+		{"db@patience=1", "unknown option patience; " OPTIONS AT_SIGN},
 		{"db@", "an option is missing after an @ or a comma; add one, or leave that out"},
 		{"db@try@ttl=1m", "options are joined with commas; only the first follows an @"},
 		{"db@shared,try@ttl=1m",
@@ -38,9 +39,9 @@ static const struct {
 		{"db,try",
 			"'db,try' " NAMES
 			"; options follow an @, and + joins names, as in a+b@try"},
-		{"db@\033[1m", "unknown option ?[1m; " OPTIONS},
-		{"db@\302\2331m\233\303\274", "unknown option ?1m?\303\274; " OPTIONS},
-		{"db@\342\200\256ab\342\200", "unknown option ?ab?; " OPTIONS},
+		{"db@\033[1m", "unknown option ?[1m; " OPTIONS AT_SIGN},
+		{"db@\302\2331m\233\303\274", "unknown option ?1m?\303\274; " OPTIONS AT_SIGN},
+		{"db@\342\200\256ab\342\200", "unknown option ?ab?; " OPTIONS AT_SIGN},
 		{"db@ttl", "ttl has no value; write ttl= and a time such as 30s or 10m, or none"},
 		{"db@ttl=soon",
 			"ttl=soon is not understood; ttl takes a time such as 30s or 10m, or none"},
