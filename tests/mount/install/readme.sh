@@ -139,6 +139,7 @@ for shell in 'bash --norc' 'zsh -f'; do
 	check "the mosaic has used the mount" as_user grep -q '"name":"mosaic"' /mnt/lokt/audit.jsonl
 	works wait
 	works examples/playground.sh
+	works 'cp ~/.local/bin/lokt-playground ~/new && mv ~/new ~/.local/bin/lokt-playground' # as a reinstall does
 	quoted 'tools/install --remove'
 	same "the playground's processes that are left" "" "$(pgrep -f "^$home/.local/bin/lokt-playground")"
 	check "the logs stay" test -d "$home/.local/state/lokt"
