@@ -69,6 +69,7 @@ member_remove() {
 member_add() {
 	retried "$1 is not added" "$(span 'etcdctl member add' | sed "s/e1/$1/g")"
 	grep ^ETCD_ "$T/said" >>"$G/etc/default/$1"
+	refute "etcd seems healthy before $1 has started" admin "$(span '\. /root/etcd/login'); $(block 'etcdctl endpoint health')"
 	check "$1 starts" inside systemctl restart "$1"
 	members_await
 }
