@@ -133,6 +133,10 @@ for names in x x a+b; do # a repeated refusal is not logged
 	code 2 guard "$names" -- "$LOKT" guard "$names" -- true
 	told 'give the inner guard --reenter; inner jobs then do not block each other'
 done
+code 2 guard hourly --every 1h -- "$LOKT" guard hourly --every 1h -- true
+told 'give the inner guard --reenter'
+code 2 guard hourly --every 1h --try -- true
+told 'cooldown'
 for flag in --no-fork --overdue-after=1h --quiet; do
 	code 2 guard y -- "$LOKT" guard y "$flag" -- true
 	refute "--reenter is advised with $flag" grep -e --reenter "$T/said"

@@ -138,12 +138,10 @@ static void guard_follow_up(const struct guard *guard, int err)
 }
 
 /* After a refusal for a deadlock, names --reenter if guard would accept that flag and then find an ancestor's hold. */
-static void reenter_advise(struct guard *guard)
+static void reenter_advise(const struct guard *guard)
 {
-	char slots[SLOTS_TEXT];
-
 	if (!guard->quiet && !guard->no_fork && !guard->request.overdue_ms &&
-		reenter_find(&guard->duty, slots, false))
+		reenter_is_possible(&guard->duty))
 		say("to run under that hold, give the inner guard --reenter; " ADVICE_REENTERED);
 }
 

@@ -167,9 +167,10 @@ static int name_compare(const void *a, const void *b)
 	return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-bool reenter_find(struct duty *duty, char slots[SLOTS_TEXT], bool lease)
+/* Does name_find() for each requested name. Returns true if one hold has them all. */
+static bool names_find(struct duty *duty, char slots[SLOTS_TEXT], bool lease)
 {
-	char list[REQUEST_ROOM], *rest = list, *names[REQUEST_ROOM], marker[MARKER_TEXT];
+	char list[REQUEST_ROOM], *rest = list, *names[REQUEST_ROOM];
 	size_t count = 0;
 
 	duty->hold = (struct hold){.fd = -1};
@@ -182,6 +183,23 @@ bool reenter_find(struct duty *duty, char slots[SLOTS_TEXT], bool lease)
 	for (size_t i = 0; i < count; i++)
 		if (!name_find(duty, names[i], slots, lease))
 			return false;
+	return true;
+}
+
+bool reenter_is_possible(const struct duty *duty)
+{
+	struct duty copy = *duty;
+	char slots[SLOTS_TEXT];
+
+	return names_find(&copy, slots, false);
+}
+
+bool reenter_find(struct duty *duty, char slots[SLOTS_TEXT], bool lease)
+{
+	char marker[MARKER_TEXT];
+
+	if (!names_find(duty, slots, lease))
+		return false;
 	marker_name(marker, duty->hold.token);
 	/* The marker stays open, so that the outer guard keeps the lock for this job. If it cannot be created, the job
 	 * still runs, and this guard still watches the hold. */

@@ -36,6 +36,9 @@ int reenter_await(struct mount *mount, const char *flag, struct request *request
  * keep the lock. */
 bool reenter_find(struct duty *duty, char slots[SLOTS_TEXT], bool lease);
 
+/* Returns true if reenter_find() would find an ancestor's hold. It changes nothing. */
+bool reenter_is_possible(const struct duty *duty);
+
 /* Writes the name of the memfd that a guard --reenter keeps open while it uses the hold with this token. The outer warden
  * looks for that name in /proc/PID/fd. */
 void marker_name(char out[MARKER_TEXT], uint64_t token);
