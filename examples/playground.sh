@@ -12,11 +12,17 @@ lokt_find() {
 	PATH=${LOKT_BUILD:-$tree/build}:$PATH command -v lokt || echo lokt
 }
 
+# A build of 0.13.0 or earlier links to the page in a folder that has moved, so it has to be built again.
+is_ready() {
+	[ ! -L "$tree/build/tools/playground/page" ] && [ ! -L "$tree/build-quick/tools/playground/page" ] &&
+		"$(lokt_find)" demo playground --help && command -v etcd
+}
+
 case ${1:--} in
 -h | --help) exec sed -n '2,/^set/s/^# \{0,1\}//p' "$0" ;;
 -*) set -- start "$@" ;;
 esac
-if [ "$1" = start ] && [ -x "$tree/tools/deps" ] && ! { "$(lokt_find)" demo playground --help && command -v etcd; } >/dev/null 2>&1; then
+if [ "$1" = start ] && [ -x "$tree/tools/deps" ] && ! is_ready >/dev/null 2>&1; then
 	(
 		cd "$tree"
 		# shellcheck source=tools/build.sh
@@ -24,6 +30,7 @@ if [ "$1" = start ] && [ -x "$tree/tools/deps" ] && ! { "$(lokt_find)" demo play
 		tools/deps playground
 		fuse_check
 		build_targets loktfs lokt tools/demos/playground/lokt-playground
+		rm -f build/tools/playground/page build-quick/tools/playground/page
 	)
 fi
 exec "$(lokt_find)" demo playground "$@"

@@ -120,3 +120,10 @@ CONDA_PREFIX=$T/conda CC=$T/conda/own-cc tools/quickstart >said 2>&1 && grep -q 
 rm -r build build-quick
 echo "dependency('no-such-library')" >>meson.build
 fails_with 'ERROR: .*no-such-library'
+
+# A playground that was built before its folder moved is built again, once.
+ln -s /bin/true bin/etcd
+rm -rf build build-quick && tools/quickstart >said 2>&1 || fail "the quickstart fails"
+mkdir -p build-quick/tools/playground && ln -s gone build-quick/tools/playground/page
+env -u LOKT_BUILD examples/playground.sh >said 2>&1 && grep -q Building said || fail "an outdated playground is started"
+env -u LOKT_BUILD examples/playground.sh >said 2>&1 && ! grep -q Building said || fail "the playground is built at each start"
