@@ -64,7 +64,7 @@ static const struct option *option_nearest(struct piece word, unsigned folder)
 	return nearest;
 }
 
-static void unknown_explain(struct piece word, unsigned folder, struct text *why)
+static void unknown_explain(struct piece word, bool has_value, unsigned folder, struct text *why)
 {
 	const struct option *nearest = option_nearest(word, folder);
 	const char *before = "; options are ";
@@ -80,7 +80,7 @@ static void unknown_explain(struct piece word, unsigned folder, struct text *why
 		text_put(why, spec_options[i].word);
 		before = ", ";
 	}
-	if (!nearest) /* the @ may be part of a key, such as a mail address */
+	if (!nearest && !has_value) /* the @ may be part of a key, such as a mail address */
 		text_put(why, "; a text with @ is not a name, but lokt name TEXT makes one");
 }
 
@@ -145,7 +145,7 @@ static bool option_explain(
 		text_put(why,
 			"an option is missing after an @ or a comma; add one, or leave that out");
 	else if (!option)
-		unknown_explain(word, folder, why);
+		unknown_explain(word, word.len < text.len, folder, why);
 	else if (!(option->folders & folder) && folder == IN_DECLARED)
 		text_printf(why, "%s cannot be declared; the terms are slots and overdue",
 			option->word);
