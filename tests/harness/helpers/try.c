@@ -51,7 +51,8 @@ static bool failed_once; /* some step did not work */
 
 static void usage(const char *what)
 {
-	fprintf(stderr, "lokt-try: cannot read '%s'; see the comment in tests/harness/helpers/try.c\n",
+	fprintf(stderr,
+		"lokt-try: cannot read '%s'; see the comment in tests/harness/helpers/try.c\n",
 		what);
 	exit(EXIT_USAGE);
 }

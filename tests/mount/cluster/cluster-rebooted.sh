@@ -57,7 +57,7 @@ check "the first session ends" wait_until 60 sessions_ended 1
 calm "after a restart of the daemon"
 
 # The power cut. The renewer has left the job's family, so it is found by its environment.
-mapfile -t victims < <(family $guard; grep -lsz "^LOKT_MOUNT=$T/a\$" $(pgrep -x renewer | sed 's,.*,/proc/&/environ,') </dev/null | cut -d / -f 3)
+mapfile -t victims < <(family $guard; pgrep -x renewer | xargs -I PID grep -lsz "^LOKT_MOUNT=$T/a\$" /proc/PID/environ | cut -d / -f 3)
 kill -STOP "${victims[@]}"
 host_crash a
 kill -KILL "${victims[@]}"

@@ -5,6 +5,7 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/brim-lib.sh" || exit 1
 
+# shellcheck disable=SC2119 # the last release
 old=$(brim_release) || exit
 
 brim_make xfs
