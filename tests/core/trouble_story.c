@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "core/state/job.h"
+#include "core/view/jobs.h"
 #include "harness/declared_deed.h"
 #include "harness/deed.h"
 #include "harness/job_deed.h"
@@ -207,6 +208,43 @@ static void an_imported_deadline_in_the_future_earns_no_time(void)
 	world_destroy(w);
 }
 
+static bool has_rebooted(const void *cluster, uint32_t host)
+{
+	(void)cluster;
+	(void)host;
+	return true;
+}
+
+/* Returns true if the status or the record of `name` contains `wanted` when every host has rebooted. */
+static bool shows_after_reboot(const struct world *w, const char *name, const char *wanted)
+{
+	struct view view = world_view(w, w->engine);
+	struct text text = {0};
+
+	view.host_rebooted = has_rebooted;
+	view_name(&view, name, false, &text);
+	view_jobs(&view, name, &text);
+	text_add(&text, "", 1);
+	const bool has = strstr(text.data, wanted);
+
+	text_finish(&text);
+	return has;
+}
+
+static void a_run_on_a_rebooted_host_is_trouble(void)
+{
+	struct world *w = world_create();
+
+	takes(w, "alice", "run@owner=alice:grace-0123456789,overdue=1d", "1h");
+	takes(w, "alice", "plain@overdue=1d", "1h");
+	CHECK(!in_trouble(w, NULL));
+	CHECK(shows_after_reboot(w, "run", "\"rebooted\":true"));
+	CHECK(shows_after_reboot(w, "run", TROUBLE));
+	CHECK(!shows_after_reboot(w, "plain", "\"rebooted\""));
+	CHECK(!shows_after_reboot(w, "plain", TROUBLE));
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -226,6 +264,7 @@ int main(void)
 		{"only a declared watch can be hidden", only_a_declared_watch_can_be_hidden},
 		{"an imported deadline in the future earns no time",
 			an_imported_deadline_in_the_future_earns_no_time},
+		{"a run on a rebooted host is trouble", a_run_on_a_rebooted_host_is_trouble},
 	};
 
 	return CHECK_RUN(cases);
