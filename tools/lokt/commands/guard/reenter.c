@@ -188,9 +188,12 @@ static bool names_find(struct duty *duty, char slots[SLOTS_TEXT], bool lease)
 
 bool reenter_is_possible(const struct duty *duty)
 {
+	struct request timed = *duty->request;
 	struct duty copy = *duty;
 	char slots[SLOTS_TEXT];
 
+	timed.timeout_ms = 1; /* name_find() waits out an outage only without a timeout */
+	copy.request = &timed;
 	return names_find(&copy, slots, false);
 }
 

@@ -36,7 +36,7 @@ int reenter_await(struct mount *mount, const char *flag, struct request *request
  * keep the lock. */
 bool reenter_find(struct duty *duty, char slots[SLOTS_TEXT], bool lease);
 
-/* Returns true if reenter_find() would find an ancestor's hold. It changes nothing. */
+/* Returns true if reenter_find() would find an ancestor's hold. It changes nothing, and does not wait. */
 bool reenter_is_possible(const struct duty *duty);
 
 /* Writes the name of the memfd that a guard --reenter keeps open while it uses the hold with this token. The outer warden
