@@ -14,8 +14,10 @@ lokt_find() {
 
 # A build of 0.13.0 or earlier links to the page in a folder that has moved, so it has to be built again.
 is_ready() {
-	[ ! -L "$tree/build/tools/playground/page" ] && [ ! -L "$tree/build-quick/tools/playground/page" ] &&
-		"$(lokt_find)" demo playground --help && command -v etcd
+	if [ -z "${LOKT_BUILD-}" ]; then
+		[ ! -L "$tree/build/tools/playground/page" ] && [ ! -L "$tree/build-quick/tools/playground/page" ] || return
+	fi
+	"$(lokt_find)" demo playground --help && command -v etcd
 }
 
 case ${1:--} in
