@@ -2,6 +2,7 @@
 # suites: checked kernel
 # On a single host the outcome of a job reaches the log although the daemon was restarted meanwhile.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
+flights shared
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 export LOKT_MOUNT=$M
