@@ -23,7 +23,7 @@ done
 
 LOKTFS=$T/build/loktfs
 lokt_start
-"$LOKT" lock kept 1h >/dev/null || fail "no lease"
+"$LOKT" lock kept 1h --mount "$M" >/dev/null || fail "no lease"
 lokt_stop
 "$LOKTFS" -o "state=$S,cluster=test,etcd=127.0.0.1:1" "$M" 2>said && fail "the daemon joins a cluster"
 check "it says why it cannot" grep -q 'cannot join a cluster: this loktfs was built without libnghttp2' said
