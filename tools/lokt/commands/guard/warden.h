@@ -24,7 +24,7 @@
 #include "relay.h"
 
 /* The states of the warden's five state machines. A state's prefix names its machine: the command, the job, the hold, the
- * early logging of the outcome (see early.h), or the guard process. phase_set() in warden.c lists the allowed
+ * early logging of the outcome (see early.h), or the guard process. phase_set() in warden_parts.h lists the allowed
  * transitions. */
 enum phase {
 	COMMAND_RUNS,
