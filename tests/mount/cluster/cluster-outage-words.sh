@@ -25,11 +25,19 @@ refute "a break is called an outage" grep outage broken.err
 # With its guard and its warden stopped, this job learns of the outage from the daemon, and not from its own timer.
 guard late -- ./work late
 sleepers=("${guards[late]}" "$(ps -o ppid= -p "$(<late.pid)" | tr -d ' ')")
-trap 'kill -CONT "${sleepers[@]}" 2>/dev/null; lib_jobs_end' EXIT
+trap 'kill -CONT "$D" "${sleepers[@]}" 2>/dev/null; lib_jobs_end' EXIT
 kill -STOP "${sleepers[@]}"
 
 # ---- during the outage ----
+# A guard's own timer and the daemon give the session up at the same moment, and the guard's words depend on which is first.
+# So the daemon is stopped until the other guards have learned of the outage from their timers.
+kill -STOP "$D"
 etcd_pause 0
+for name in plain unwatched leaseless timed; do
+	wait_until 20 grep -q "the hold is lost" $name.err || fail "the guard of $name notices no outage: $(<$name.err)"
+done
+wait_until 20 eval '[ "$(grep -c "the hold is lost" outer.err)" = 2 ]' || fail "a nested guard notices no outage: $(<outer.err)"
+kill -CONT "$D"
 returns plain 137
 says plain "(this host's session was not confirmed in time); its command was killed; $outage"
 says plain "add --grace 5m"
