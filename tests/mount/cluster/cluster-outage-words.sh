@@ -16,7 +16,9 @@ guard plain --overdue-after 1d -- ./work plain
 guard unwatched -- ./work unwatched
 guard leaseless --under-lease --owner nobody -- ./work leaseless
 guard timed --ttl 1h -- ./work timed
-guard outer --on-lost warn -- "$LOKT" guard outer --reenter -- ./work outer
+# A guard whose job has already ended reports no loss, so the outer job waits until both guards have spoken.
+: >linger
+guard outer --on-lost warn -- sh -c '"$@"; while [ -e linger ]; do sleep 0.1; done' sh "$LOKT" guard outer --reenter -- ./work outer
 guard broken -- ./work broken
 code 0 unlock broken --force
 returns broken 137
@@ -33,10 +35,13 @@ kill -STOP "${sleepers[@]}"
 # So the daemon is stopped until the other guards have learned of the outage from their timers.
 kill -STOP "$D"
 etcd_pause 0
+# The daemon's deadline may be later than the guards know. It must pass too, or the daemon would send their releases to etcd.
+sleep 5
 for name in plain unwatched leaseless timed; do
 	wait_until 20 grep -q "the hold is lost" $name.err || fail "the guard of $name notices no outage: $(<$name.err)"
 done
 wait_until 20 eval '[ "$(grep -c "the hold is lost" outer.err)" = 2 ]' || fail "a nested guard notices no outage: $(<outer.err)"
+rm linger
 kill -CONT "$D"
 returns plain 137
 says plain "(this host's session was not confirmed in time); its command was killed; $outage"
