@@ -35,7 +35,8 @@ kill -STOP "${sleepers[@]}"
 # So the daemon is stopped until the other guards have learned of the outage from their timers.
 kill -STOP "$D"
 etcd_pause 0
-# The daemon's deadline may be later than the guards know. It must pass too, or the daemon would send their releases to etcd.
+# The daemon's deadline may be later than the guards know, so wait for a whole session_ttl.
+# Otherwise the daemon could still send their releases to etcd.
 sleep 5
 for name in plain unwatched leaseless timed; do
 	wait_until 20 grep -q "the hold is lost" $name.err || fail "the guard of $name notices no outage: $(<$name.err)"
