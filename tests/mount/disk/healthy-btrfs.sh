@@ -5,7 +5,7 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/brim-lib.sh" || exit 1
 
-need btrfs chattr lsattr losetup
+need btrfs btrfs-map-logical chattr filefrag lsattr losetup
 marking=$(brim_release 0.13.0) || exit
 loops=()
 trap 'brim_writer_stop; mirror_detach' EXIT
@@ -26,14 +26,21 @@ mirror_detach() {
 	loops=()
 }
 
-# copy_spoil 1|2 TEXT: overwrites TEXT in the first or second copy of the image's data. Each copy may also have it in freed blocks.
+# text_address FILE TEXT: prints the address of TEXT's first byte within the Btrfs, which filefrag calls physical.
+text_address() {
+	local at
+	at=$(grep -aboF -m 1 -e "$2" "$1" | cut -d : -f 1)
+	filefrag -e -s -b1 "$1" | tr '.:' ' ' |
+		awk -v at="$at" '$1 ~ /^[0-9]+$/ && $2 <= at && at <= $3 { print $4 + at - $2 }'
+}
+
+# copy_spoil 1|2 ADDRESS BYTE: overwrites this byte in the first or second copy of the image's data. A search of the image cannot
+# tell the copies apart, because each chunk has its own pair of them, and may still hold an older version of the block.
 copy_spoil() {
-	local all at
-	mapfile -t all < <(grep -aboF -e "$2" "$T/image" | cut -d : -f 1)
-	local each=$((${#all[@]} / 2))
-	for at in "${all[@]:($1 - 1) * each:each}"; do
-		printf spoiled | dd of="$T/image" bs=1 seek="$at" conv=notrunc status=none
-	done
+	local at
+	at=$(btrfs-map-logical -l "$2" -b 1 "$T/image" | awk -v copy="$1" '$1 == "mirror" && $2 == copy { print $6; exit }')
+	same "the byte in copy $1" "$3" "$(dd if="$T/image" bs=1 skip="$at" count=1 status=none)"
+	printf X | dd of="$T/image" bs=1 seek="$at" conv=notrunc status=none
 }
 
 # ---- RAID1 on a state of 0.13.0: a lease is taken while one disk is away, and a scrub follows ----
@@ -69,8 +76,9 @@ for copy in 1 2; do
 	same "grants before the lease" 100 "$(brim_grants 100 0)"
 	check "a lease" "$LOKT" --mount "$M" lock db 30d --reason needle-in-the-log
 	lokt_stop
+	address=$(text_address "$(lib_stored | tail -n 1)" needle-in-the-log)
 	check "the unmount" wait_until 10 umount "$T/fs"
-	copy_spoil $copy needle-in-the-log
+	copy_spoil $copy "$address" n
 	check "the mount" lib_brim_mount
 	check "a scrub finds and repairs it" eval 'btrfs scrub start -B -R "$T/fs" | grep -E "^\s*corrected_errors: [1-9]"'
 	lokt_start
