@@ -26,7 +26,7 @@ mirror_detach() {
 	loops=()
 }
 
-# text_address FILE TEXT: prints the address of TEXT's first byte within the Btrfs, which filefrag calls physical.
+# text_address FILE TEXT: prints the logical Btrfs address of TEXT's first byte. filefrag calls that address physical.
 text_address() {
 	local at
 	at=$(grep -aboF -m 1 -e "$2" "$1" | cut -d : -f 1)
@@ -34,8 +34,8 @@ text_address() {
 		awk -v at="$at" '$1 ~ /^[0-9]+$/ && $2 <= at && at <= $3 { print $4 + at - $2 }'
 }
 
-# copy_spoil 1|2 ADDRESS BYTE: overwrites this byte in the first or second copy of the image's data. A search of the image cannot
-# tell the copies apart, because each chunk has its own pair of them, and may still hold an older version of the block.
+# copy_spoil 1|2 ADDRESS BYTE: checks that the first or second copy has BYTE at ADDRESS, and overwrites it. A search of the image
+# cannot tell the copies apart, because each chunk has its own pair of them, and may still hold an older version of the block.
 copy_spoil() {
 	local at
 	at=$(btrfs-map-logical -l "$2" -b 1 "$T/image" | awk -v copy="$1" '$1 == "mirror" && $2 == copy { print $6; exit }')
