@@ -1,5 +1,5 @@
 project('lokt', 'c',
-  version: '0.14.0',
+  version: '0.15.0',
   license: 'MIT',
   meson_version: '>=0.61',
   default_options: ['c_std=gnu11', 'warning_level=3', 'buildtype=debugoptimized'])
