@@ -120,6 +120,7 @@ static void server_serves(struct supervisor *supervisor)
 	if (ready && !cancelled) {
 		supervisor->served = true;
 		if (!supervisor->told) { /* only now: a mount that fails leaves the earlier notes */
+			hidden_protect(supervisor->comeback.below, supervisor->options->mountpoint);
 			comeback_serves(&supervisor->comeback, &supervisor->head->seen);
 			mountpoint_warn_of_second(supervisor->options->mountpoint);
 		}
@@ -429,6 +430,7 @@ int supervise_on(struct options *options, const struct kept *kept)
 	if (!prepare(&supervisor))
 		return EXIT_FAILURE;
 	comeback_adopt(&supervisor.comeback, options);
+	hidden_protect(supervisor.comeback.below, options->mountpoint);
 	go_on(&supervisor, server_adopt(&supervisor) || server_ended(&supervisor));
 	return EXIT_SUCCESS;
 }

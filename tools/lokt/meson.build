@@ -1,7 +1,8 @@
 # The lokt command. The playground links base/ too. ../demos/ and ../packaging/image/ add `lokt demo`.
 base_sources = files(
   'base/args.c', 'base/demo_dir.c', 'base/duration.c', 'base/follow.c', 'base/help.c', 'base/interrupter.c', 'base/json.c',
-  'base/json_exact.c', 'base/library.c', 'base/lines.c', 'base/moment.c', 'base/output.c', 'base/processes.c', 'base/prose.c',
+  'base/json_exact.c', 'base/library.c', 'base/lines.c', 'base/moment.c', 'base/output.c', 'base/placeholders.c',
+  'base/processes.c', 'base/prose.c',
   'base/vm_child.c', 'base/spelling.c', 'base/statusline.c', 'base/str.c', 'base/system.c', 'base/table.c', 'base/user.c',
 )
 base = declare_dependency(link_with: static_library('base', base_sources, dependencies: [core_base, cjson]),

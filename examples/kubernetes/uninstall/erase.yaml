@@ -1,4 +1,5 @@
-# Erases the state, the audit log and the program that Lokt has left on each node. See "Uninstalling" in lokt-containers(7).
+# Erases the state, the audit log, the program and the mount point that Lokt has left on each node. See "Uninstalling" in
+# lokt-containers(7).
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -31,10 +32,14 @@ spec:
           mkdir -p node && exec 9>>node/lock
           flock -n 9 || { echo "cannot erase the state: loktfs still runs on this node; delete the namespace lokt first"; exit 1; }
           rm -rf node lokt loktfs loktfs.new loktfs.next loktfs.pinned loktfs.turn $(grep -ls " $PWD/node" progress.* || :)
+          # The mount point remembers its cluster, so a later install could not mount there alone.
+          for link in /run/lokt/mnt/*; do [ "$(readlink "$link")" != /proc/lokt-is-not-mounted ] || rm "$link"; done
+          [ ! -e /run/lokt/mnt ] || rmdir /run/lokt/mnt || :
         securityContext: {privileged: true} # or SELinux denies the node's files
         terminationMessagePolicy: FallbackToLogsOnError
-        volumeMounts: [{name: state, mountPath: /var/lib/lokt}]
+        volumeMounts: [{name: state, mountPath: /var/lib/lokt}, {name: run, mountPath: /run/lokt}]
       containers:
       - {name: done, image: busybox, imagePullPolicy: IfNotPresent, command: [sleep, "2147483647"]}
       volumes:
       - {name: state, hostPath: {path: /var/lib/lokt, type: DirectoryOrCreate}}
+      - {name: run, hostPath: {path: /run/lokt, type: DirectoryOrCreate}}

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: once
-# After either step in the guide's "A program's own lock file", a program that creates its lock's directory does not overlap
-# the holder while the daemon restarts. Without a step it does, and the guide's lines then clear the stray directory.
+# A program that creates its lock's directory does not overlap the holder while the daemon restarts, also through the guide's
+# link. After a plain lokt unmount it does create that directory, and the guide's lines then clear it.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 . "$lib_tree/tests/harness/etcd-lib.sh" || exit 1
@@ -23,7 +23,7 @@ mkdir -m 777 marks
 taught() {
 	local line
 	line=$("$MANUAL" block README "$1") || fail "the guide has no block with $1"
-	check "$line" "$actor" bash -c "${line#sudo }"
+	check "$line" "$actor" env HOME="$T/home" bash -ec "$line"
 }
 
 # rival DIRECTORY: tries the lock as filelock does.
@@ -48,16 +48,26 @@ restart() {
 	wait_until 20 rival "$1" || fail "the rival never gets its turn"
 }
 
-# protects CLEAR STEP DIRECTORY: the arguments name two blocks of the guide, and the path that the program then gets.
+# protects: checks the path in run/ and the guide's link, and then the guide's lines for a stray directory.
 protects() {
 	restart /mnt/lokt/run
-	same "overlaps without a step" during "$overlaps"
+	same "overlaps in run/" "" "$overlaps"
+	refute "the mount warns" grep 'hides\|cannot' said
+	"$actor" rm -f home/locks
+	taught 'ln -s /mnt/lokt/run'
+	restart "$T/home/locks"
+	same "overlaps through the link" "" "$overlaps"
+	check "the unmount" "$actor" lokt unmount /mnt/lokt
+	"$actor" lokt unmount /mnt/lokt 2>said
+	refute "the link lets a rival in" rival "$T/home/locks"
+	check "a stray directory" rival /mnt/lokt/run
+	"$actor" lokt mount /mnt/lokt >said 2>&1
 	told "jobs may have overlapped"
-	taught "$1"
-	taught "$2"
-	restart "$3"
-	same "overlaps after $2" "" "$overlaps"
+	refute "the guide's mv in a running mount" "$actor" mv -T /mnt/lokt/run /mnt/lokt/stray 2>said
+	taught 'mv -T /mnt/lokt/run' >said 2>&1
 	refute "the mount still warns" grep 'hides\|cannot' said
+	restart /mnt/lokt/run
+	same "overlaps after the clearing" "" "$overlaps"
 	check "the unmount" "$actor" lokt unmount /mnt/lokt
 }
 
@@ -71,14 +81,14 @@ for program in loktfs "lokt mount"; do
 done
 chattr -i /mnt/lokt
 check "a user's mount" as_user lokt mount /mnt/lokt
-protects 'lokt unmount /mnt/lokt &&' 'ln -s /mnt/lokt/run' "$T/home/locks"
-rmdir /mnt/lokt
+protects
+check "the mount point can be removed" rmdir /mnt/lokt
 
 actor="env"
 code 0 mount /mnt/lokt
-protects 'chattr -i /mnt/lokt && rm' 'chattr +i' /mnt/lokt/run
-chattr -i /mnt/lokt && rmdir /mnt/lokt || fail "the mount point stays"
+protects
+check "the mount point can be removed" rmdir /mnt/lokt
 
 etcd_start 1 --unsafe-no-fsync
 code 0 mount /mnt/lokt -o "state=$T/cluster,cluster=test,$ETCD_OPTIONS"
-protects 'chattr -i /mnt/lokt && rm' 'chattr +i' /mnt/lokt/run
+protects

@@ -151,3 +151,8 @@ if "${as[@]}" "$LOKT" --version >/dev/null 2>&1 && [ -u "$(command -v fusermount
 		painted "$T/home/x"
 	fi
 fi
+
+# ---- outside a temporary folder, the daemon leaves dangling links in the mount point ----
+as=()
+mount -t tmpfs -o mode=755 none /mnt || fail "cannot cover /mnt"
+painted /mnt/picture --private

@@ -18,6 +18,7 @@
 #include "client/mount/mount.h"
 #include "client/setup/mounts.h"
 #include "base/output.h"
+#include "base/placeholders.h"
 #include "base/system.h"
 
 #define POINT "mount"
@@ -40,6 +41,7 @@ static int private_clear(const struct private *private)
 		unlinkat(dir, MESSAGES, 0);
 	if (unlinkat(dir, POINT, AT_REMOVEDIR) < 0 && errno == EBUSY)
 		mount_detach(private->mount->root);
+	placeholders_remove(private->mount->root);
 	if (unlinkat(dir, POINT, AT_REMOVEDIR) < 0 && errno != ENOENT)
 		err = errno;
 	if (err == 0 && fstatat(dir, STATE, &st, AT_SYMLINK_NOFOLLOW) == 0) {

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/output.h"
+#include "base/str.h"
 #include "core/base/linux.h"
 #include "mounts.h"
 #include "remount.h"
@@ -104,10 +105,21 @@ bool own_systemd_is_usable(void)
 	return strcmp(account, home) == 0;
 }
 
-/* The shell commands that move the mount out of the home. The `;` makes them mount again even if rmdir fails because of other
- * files. They must not be suggested for a shared home, where rmdir would detach the other machines' mounts. */
-#define MOVE "%s unmount ~" SETUP_OWN_POINT " && rmdir ~" SETUP_OWN_POINT " ~/.local/mnt; %s mount"
 #define LINGER "sudo loginctl enable-linger %s && "
+
+/* Returns the shell commands that move the mount at `point` out of the home. The result lasts until str_release(). The `;` makes
+ * them mount again even if rmdir fails because of other files. On a cluster's host, only a second `lokt unmount` empties the mount
+ * point. They must not be suggested for a shared home, where rmdir would detach the other machines' mounts. */
+static const char *move_text(const char *point)
+{
+	const char *lokt = remount_words("lokt", false);
+
+	return str("%s unmount ~" SETUP_OWN_POINT " && %srmdir ~" SETUP_OWN_POINT
+		   " ~/.local/mnt; %s mount",
+		lokt,
+		str_if(setup_has_cluster(point), "! %s unmount ~" SETUP_OWN_POINT " && ", lokt),
+		lokt);
+}
 
 void own_linger_advise(char *out, size_t room, const char *point)
 {
@@ -116,7 +128,7 @@ void own_linger_advise(char *out, size_t room, const char *point)
 
 	word_quote(name, own_user_name());
 	if (own_point_is_in_home(point) && !own_home_is_remote())
-		snprintf(out, room, LINGER MOVE " --boot", name, lokt, lokt);
+		snprintf(out, room, LINGER "%s --boot", name, move_text(point));
 	else
 		snprintf(out, room, LINGER "%s mount --boot %s", name, lokt,
 			word_quote(word, own_point_spell(known, point)));
@@ -127,7 +139,6 @@ void own_linger_advise(char *out, size_t room, const char *point)
 void own_point_advise(char *out, size_t room, const char *point)
 {
 	char instance[INSTANCE_MAX + 1], wanted[PATH_MAX], line[REMOUNT_TEXT];
-	const char *lokt = remount_words("lokt", false);
 	struct stat st;
 
 	snprintf(out, room, "exclude ~/.local/mnt from your backups");
@@ -136,7 +147,7 @@ void own_point_advise(char *out, size_t room, const char *point)
 	snprintf(wanted, sizeof(wanted), OWN_WANTS "/" OWN_PREFIX "%s.service", setup_home(),
 		instance);
 	if (own_systemd_lingers())
-		snprintf(line, sizeof(line), MOVE "%s", lokt, lokt,
+		snprintf(line, sizeof(line), "%s%s", move_text(point),
 			lstat(wanted, &st) == 0 ? " --boot" : "");
 	else
 		own_linger_advise(line, sizeof(line), point);

@@ -277,6 +277,13 @@ static bool options_recall(const char *point, char options[PATH_MAX])
 	return program_call(ARGV("loktfs", "--options", point), options, PATH_MAX, true) == 0;
 }
 
+bool setup_has_cluster(const char *point)
+{
+	char options[PATH_MAX];
+
+	return options_recall(point, options) && strstr(options, ",cluster=");
+}
+
 /* Returns true if a daemon has started with these options since this user's note was written. */
 static bool began_after_note(const char *options)
 {

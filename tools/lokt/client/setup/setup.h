@@ -52,6 +52,9 @@ bool setup_is_at_boot(const char *point);
 /* Returns true if root has started the mount at `point` with `lokt mount`, and has not unmounted it since. */
 bool setup_is_noted(const char *point);
 
+/* Returns true if the options that were saved for `point` make it a cluster's host. It runs `loktfs --options`. */
+bool setup_has_cluster(const char *point);
+
 /* Saves `point` in a file as this user's mount point, so that the next `lokt mount` uses it again. */
 void setup_note(const char *point);
 

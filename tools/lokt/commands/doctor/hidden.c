@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/output.h"
+#include "base/placeholders.h"
 #include "base/processes.h"
 #include "core/base/mount_advice.h"
 #include "probe.h"
@@ -105,7 +106,7 @@ static char *files_list(const void *below)
 	if (!dir)
 		return NULL;
 	while ((entry = readdir(dir)))
-		if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
+		if (entry_is_ordinary(fd, entry->d_name))
 			text_append(
 				names, sizeof(names), "%s%s", *names ? ", " : "", entry->d_name);
 	closedir(dir);

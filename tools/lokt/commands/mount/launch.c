@@ -11,6 +11,7 @@
 
 #include "base/json.h"
 #include "base/output.h"
+#include "base/placeholders.h"
 #include "base/str.h"
 #include "base/system.h"
 #include "client/mount/mount.h"
@@ -181,13 +182,14 @@ static bool state_has(const char *options, const char *name)
 static bool folder_has_files(const char *path)
 {
 	DIR *dir = opendir(path);
-	int count = 0;
+	const struct dirent *entry;
+	bool found = false;
 
-	while (dir && count <= 2 && readdir(dir))
-		count++;
+	while (dir && !found && (entry = readdir(dir)))
+		found = entry_is_ordinary(dirfd(dir), entry->d_name);
 	if (dir)
 		closedir(dir);
-	return count > 2; /* more than . and .. */
+	return found;
 }
 
 const char *launch_flags_text(const struct launch *launch)

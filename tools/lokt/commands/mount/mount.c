@@ -129,11 +129,12 @@ static bool shuts_out(const struct launch *launch)
 	if (geteuid() != 0 || suits_unit(launch) || !setup_lock_stat(launch->options, &lock) ||
 		lock.st_uid == 0)
 		return false;
+	word_quote(word, launch->point);
 	say("cannot mount %s as root: it has the log of uid %u, whose jobs would be shut out; "
 	    "run lokt mount as that user. For a new mount for all users, remove the folder and try again: "
-	    "%srmdir %s",
-		launch->point, lock.st_uid, getenv("SUDO_UID") ? "sudo " : "",
-		word_quote(word, launch->point));
+	    "%s unmount %s || true; %srmdir %s",
+		launch->point, lock.st_uid, remount_words("lokt", true), word,
+		getenv("SUDO_UID") ? "sudo " : "", word);
 	return true;
 }
 

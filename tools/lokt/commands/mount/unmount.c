@@ -13,6 +13,7 @@
 #include "base/args.h"
 #include "base/json.h"
 #include "base/output.h"
+#include "base/placeholders.h"
 #include "base/processes.h"
 #include "base/str.h"
 #include "base/system.h"
@@ -246,6 +247,13 @@ static void end_print(const char *point, int left, int watched)
 			watched, watched == 1 ? "" : "s");
 }
 
+/* Returns true if the mount point must stay protected after the unmount, because a lock may then still be held. `status` is NULL
+ * if the mount cannot say whether it is a cluster's host. */
+static bool keeps_placeholders(const cJSON *status, bool force, bool unit_disabled)
+{
+	return force || unit_disabled || !status || json_object(status, "cluster");
+}
+
 static int serving_end(struct launch *launch, bool force)
 {
 	char word[WORD_QUOTED];
@@ -269,9 +277,14 @@ static int serving_end(struct launch *launch, bool force)
 	} else {
 		const int left = locks_print(&mount, status, false);
 		const int watched = watches_count(&mount, status);
+		const bool was_at_boot = setup_is_at_boot(mount.root);
 
 		boot_remove(mount.root);
+		const bool unit_disabled = was_at_boot && !setup_is_at_boot(mount.root);
+
 		code = daemon_end(launch, status, server) ? CODE_OK : CODE_ERROR;
+		if (code == CODE_OK && !keeps_placeholders(status, force, unit_disabled))
+			placeholders_remove(mount.root);
 		if (code == CODE_OK)
 			end_print(launch->point, left, watched);
 	}
@@ -316,9 +329,11 @@ static int unmount_run(const char *where, bool force)
 	launch_look(&launch, where);
 	if (launch.state == POINT_EMPTY) {
 		const bool removed = boot_remove(launch.point);
+		const bool cleared = placeholders_remove(launch.point);
 
-		say("no lokt mount is at %s%s", launch.point,
-			removed ? "; it is no longer mounted at boot" : "");
+		say("no lokt mount is at %s%s%s", launch.point,
+			removed ? "; it is no longer mounted at boot" : "",
+			cleared ? "; the links that protected the folder are removed" : "");
 		return removed ? CODE_OK : CODE_NOT_FOUND;
 	}
 	if (geteuid() != 0 && mounts_find(launch.point, &mounted) && mounted.owner != geteuid()) {
