@@ -52,6 +52,8 @@ struct cluster *cluster_create(const struct cluster_config *config, const struct
 	clocks_read(cluster);
 	cluster->audit.head = config->logged;
 	cluster->own.phase = membership->deadline_ns ? PHASE_FENCING : PHASE_JOINING;
+	cluster->own.ttl_ms =
+		cluster_inherited_ttl_ms(membership, config->card.ttl_ms, cluster->now.boot_ns);
 	cluster->own.urged_ns = NEVER;
 	if (!membership->mount)
 		membership->mount = config->random[0] | 1;

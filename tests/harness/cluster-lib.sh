@@ -2,6 +2,10 @@
 # Hosts of a cluster, for the tests. Source lib.sh first, and call etcd_start. The host NAME is mounted at $T/NAME.
 . "$(dirname "${BASH_SOURCE[0]}")/etcd-lib.sh" || exit 1
 
+# The session_ttl of a host whose options have none. It is short, so that no test waits a minute for the end of a session. If it
+# is empty, the host gets the daemon's default.
+HOST_TTL=10s
+
 # on NAME: the functions of lib.sh, and M, L, S and LOKT_MOUNT, are about this host from now on.
 on() {
 	M=$T/$1 L=$T/$1/locks S=$T/$1.state
@@ -17,7 +21,7 @@ serving() {
 host_start() {
 	on "$1"
 	mkdir -p "$M"
-	lokt_start "cluster=test,host=$1,$ETCD_OPTIONS${2:+,$2}"
+	lokt_start "cluster=test,host=$1,$ETCD_OPTIONS${HOST_TTL:+,session_ttl=$HOST_TTL}${2:+,$2}"
 	wait_until 15 serving "$1" || fail "$1 does not serve: $(jq .cluster "$M/status.json")"
 }
 

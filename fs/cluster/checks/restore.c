@@ -90,7 +90,7 @@ void checks_loaded(struct cluster *cluster, bool restored)
 	cluster_say(cluster, LOG_ERR,
 		"etcd was restored from a backup: "
 		"all locks of %s are lost, and leases, freezes and files are as in that backup; "
-		"new locks are granted after the longest session_ttl. "
+		"new locks are granted after the longest session_ttl, by default a minute. "
 		"If nobody has restored it, its members differ: see lokt-cluster(7)",
 		cluster->config.name);
 	own_lose(cluster, NULL);

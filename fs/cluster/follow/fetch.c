@@ -172,7 +172,7 @@ static enum fetch_state reads_end(struct cluster *cluster)
 static void window_adapt(struct cluster *cluster, const struct part_read *read)
 {
 	struct fetch *fetch = &cluster->follower->fetch;
-	const uint64_t slow_ns = cluster->config.card.ttl_ms * MS / SLOW_READS;
+	const uint64_t slow_ns = cluster->own.ttl_ms * MS / SLOW_READS;
 
 	if (cluster->now.boot_ns - read->began_ns > slow_ns)
 		fetch->window = MAX(fetch->window / 2, 1);

@@ -1,6 +1,11 @@
 /* Tracks this host's phase, the deadline of its session, and whether it may grant locks. See host.h. */
+#include <sys/param.h>
+
 #include "fs/carry/barrier.h"
 #include "fs/cluster/host/host.h"
+
+/* The shortest TTL that any release gives a session if the mount has no option session_ttl. */
+#define LEAST_DEFAULT_MS 10000
 
 struct session *own_session(const struct cluster *cluster)
 {
@@ -23,6 +28,19 @@ uint32_t cluster_session(const struct cluster *cluster)
 	return cluster->ops.now(cluster->ops.context).boot_ns < membership->deadline_ns
 		? membership->ordinal
 		: 0;
+}
+
+/* A mount keeps its options, but another release may have begun the session with another default. The carry does not have
+ * the TTL. However, a deadline is never further away than the TTL less the margin, so a distant one rules out the short
+ * default (rule "load-beat" in ../README.md). */
+uint32_t cluster_inherited_ttl_ms(
+	const struct membership *membership, uint32_t option_ms, uint64_t now_ns)
+{
+	const uint64_t short_ns = (LEAST_DEFAULT_MS - LEAST_DEFAULT_MS / MARGIN) * MS;
+
+	if (!membership->deadline_ns || membership->deadline_ns > now_ns + short_ns)
+		return option_ms;
+	return MIN(option_ms, LEAST_DEFAULT_MS);
 }
 
 /* The margin also gives a job time to end before another host can get its lock (rule "margin" in ../README.md). */
@@ -52,6 +70,7 @@ void own_enter(struct cluster *cluster, enum phase phase)
 		cluster->membership->deadline_ns = 0;
 		in_this_order(); /* clear the deadline before any process learns of the loss */
 		cluster->own.number = 0;
+		cluster->own.ttl_ms = cluster->config.card.ttl_ms;
 	}
 	if (phase == PHASE_SERVING)
 		cluster->membership->configured = true;
@@ -66,6 +85,7 @@ void own_ordinal_next(struct cluster *cluster)
 void own_confirm(struct cluster *cluster, const struct session *own)
 {
 	cluster->own.number = own->number;
+	cluster->own.ttl_ms = own->card.ttl_ms;
 	cluster->membership->rules = rules_version(cluster->machine);
 	/* Keep a deadline that is already as late, for example because a beat has moved it. */
 	if (cluster->membership->deadline_ns >= own_deadline(own))

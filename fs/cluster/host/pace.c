@@ -16,7 +16,7 @@
 
 static uint64_t ttl_tenth(const struct cluster *cluster)
 {
-	return cluster->config.card.ttl_ms * MS / 10;
+	return cluster->own.ttl_ms * MS / 10;
 }
 
 /* Measures only the first reply to a transaction, since later ones may come from a member that was paused. Uses the

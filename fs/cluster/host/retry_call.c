@@ -67,7 +67,7 @@ void retry_call_defer(struct cluster *cluster, struct retry_call *retry_call)
 	const uint64_t due_ns = cluster->now.boot_ns + retry_call->wait_ns;
 
 	if (retry_call->due_ns < due_ns &&
-		due_ns < retry_call->moved_ns + cluster->config.card.ttl_ms * MS / 3)
+		due_ns < retry_call->moved_ns + cluster->own.ttl_ms * MS / 3)
 		retry_call->due_ns = due_ns;
 }
 

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "core/rules/hosts.h"
 #include "fs/cluster/session/state.h"
 
 /* After a slow beat, delay_note() gives the elders TTL / GRACE more time. */
@@ -124,6 +125,32 @@ uint64_t beat_counted_ns(const struct cluster *cluster)
 	return cluster->committer->beat.sure_ns;
 }
 
+static bool has_hold(const struct engine *engine, const struct session *own)
+{
+	uint64_t id = claim_id(own->number, 0), handle;
+
+	while ((id = host_claim_after(engine, id, &handle)))
+		if (!engine_waits(engine, id))
+			return true;
+	return false;
+}
+
+/* Returns true if this host holds a lock, and has sent no keep-alive for HASTE_NS / SIGNS since `last_ns`. A virtual
+ * machine whose clocks stood still in a pause may learn only from its next keep-alive that its session has ended, and its
+ * jobs run beside the next holders until then. The search for a hold visits all of the host's waiters, so it too runs only
+ * once in that time (rule "deadline" in ../README.md). */
+static bool holder_is_due(struct cluster *cluster, const struct session *own, uint64_t last_ns)
+{
+	struct own_beat *beat = &cluster->committer->beat;
+
+	if (!is_due(cluster, MAX(last_ns, beat->holdless_ns) + HASTE_NS / SIGNS))
+		return false;
+	if (has_hold(cluster->machine->engine, own))
+		return true;
+	beat->holdless_ns = cluster->now.boot_ns;
+	return is_due(cluster, beat->holdless_ns + HASTE_NS / SIGNS);
+}
+
 /* Returns true if this host's next keep-alive is due. A host that is not an elder sends a beat early if the elders seem
  * silent, to find out whether they are. If it then stands in for them, it commits at once, so that younger hosts do not
  * stand in too (rules "deadline" and "stand-in" in ../README.md). */
@@ -134,6 +161,7 @@ static bool sign_is_due(struct cluster *cluster, const struct session *own)
 	const uint64_t silent_ns = elders_silent_ns(cluster, own);
 
 	return is_due(cluster, last_ns + own->card.ttl_ms * MS / SIGNS) ||
+		holder_is_due(cluster, own, last_ns) ||
 		(is_due(cluster, last_ns + HASTE_NS / SIGNS) &&
 			delete_pending_await(cluster->machine, own->report.settled)) ||
 		(last_ns < silent_ns && is_due(cluster, silent_ns + BEAT_STEP_NS) &&

@@ -66,7 +66,7 @@ static const struct session *silent_find(
 static uint64_t patience_ns(const struct cluster *cluster, const struct session *own)
 {
 	const struct machine *machine = cluster->machine;
-	const uint64_t known_ns = cluster->config.card.ttl_ms * MS / JOIN_SYNC_DIVISOR;
+	const uint64_t known_ns = own->card.ttl_ms * MS / JOIN_SYNC_DIVISOR;
 	unsigned count = 0;
 	const struct session *silent = silent_find(machine, own, &count);
 	const uint64_t most_ns = cluster->committer->join.newcomer ? NEVER : known_ns;

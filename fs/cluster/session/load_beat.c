@@ -48,7 +48,7 @@ bool cluster_outlasts_load(const struct membership *membership)
 void load_beat_run(struct cluster *cluster)
 {
 	struct load_beat *beat = &cluster->committer->load_beat;
-	const uint64_t ttl_ns = cluster->config.card.ttl_ms * MS, pause_ns = ttl_ns / LOAD_BEATS;
+	const uint64_t ttl_ns = cluster->own.ttl_ms * MS, pause_ns = ttl_ns / LOAD_BEATS;
 	const uint64_t lasts_ns = ttl_ns - ttl_ns / MARGIN;
 
 	if (!may_beat(cluster))

@@ -17,7 +17,8 @@
 #define RANK_NS (20 * MS) /* delay per older host, so that the oldest does a shared task first */
 #define BEAT_LEN 33       /* length of a beat's value in etcd; beat.c has the format */
 /* A removed file in run/ keeps its name until every host has reported, in a batch or beat, that it has closed the file.
- * While such a file exists, hosts send and read beats as if the TTL were at most HASTE_NS, to free the name sooner. */
+ * While such a file exists, hosts send and read beats as if the TTL were at most HASTE_NS, to free the name sooner.
+ * A host that holds a lock also sends its keep-alives that often. */
 #define HASTE_NS (10000 * MS)
 /* A batch reports a time that is early by a random amount below this, so that no copy of this host builds the same batch. */
 #define SIGNATURE_NS 65536
@@ -84,7 +85,8 @@ struct own_beat {
 	/* Until this time, this host assumes that the older hosts are alive. Set after etcd was slow to store a beat, since
 	 * etcd may have delayed their keep-alives too. */
 	uint64_t wary_ns;
-	uint64_t sure_ns; /* when this host sent the last beat that extended its session */
+	uint64_t sure_ns;     /* when this host sent the last beat that extended its session */
+	uint64_t holdless_ns; /* when this host last found that its session has no hold */
 	char value[BEAT_LEN + 1];
 	struct log_end end; /* the last batch that etcd had when it stored the beat */
 	/* True if this host may send beats: the cluster's rules version supported them when the host built its last

@@ -29,7 +29,7 @@
  * lasts as long as a server can keep its session while it loads the state. */
 #define LONG_TTL_MS 375000
 
-/* With a session_ttl up to this value, the session may expire in less than CONNECT_S seconds. */
+/* With a TTL up to this value, the session may expire in less than CONNECT_S seconds. */
 #define SHORT_TTL_MS 10000
 
 /* What the status of the running server says. */
@@ -151,6 +151,9 @@ static bool locks_survive(const struct uplink_trial *trial)
 	uint64_t ttl_ms = trial->options->ttl_ms;
 	const char *risk = NULL; /* what a slow load would cause; NULL if it is harmless */
 
+	if (head)
+		ttl_ms = cluster_inherited_ttl_ms(
+			&head->membership, (uint32_t)ttl_ms, clock_now().boot_ns);
 	if (has_holds && !cluster_outlasts_load(&head->membership)) {
 		risk = "this host would lose its locks under the rules of 0.1.0; upgrade when it holds no lock";
 	} else if (!running.grace_ms && has_session) {

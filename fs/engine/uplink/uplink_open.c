@@ -324,7 +324,9 @@ static bool uplink_join(struct host *host, const struct host_setup *setup, uint6
 		.checkpoint_work = CHECKPOINT_WORK,
 		.part_size = PART_SIZE};
 	const struct uplink_options *options = setup->uplink;
-	const uint64_t patience_ns = MIN(options->ttl_ms / DISK_SHARE, DISK_MS) * 1000000;
+	const uint64_t ttl_ms = cluster_inherited_ttl_ms(
+		setup->membership, (uint32_t)options->ttl_ms, clock_now().boot_ns);
+	const uint64_t patience_ns = MIN(ttl_ms / DISK_SHARE, DISK_MS) * 1000000;
 	struct uplink *uplink = host->uplink;
 	const bool again = setup->again;
 
@@ -348,7 +350,7 @@ static bool uplink_join(struct host *host, const struct host_setup *setup, uint6
 	host->engine = cluster_engine(host->uplink->cluster);
 	if (again)
 		uplink_await(host, CLUSTER_JOINING, RELOAD_MS,
-			MIN(3 * RELOAD_MS, options->ttl_ms / RELOAD_SHARE));
+			MIN(3 * RELOAD_MS, ttl_ms / RELOAD_SHARE));
 	return again ||
 		(join_await(host, options->background && uplink->member.cluster && !floor) &&
 			tokens_raise(host, floor));

@@ -20,9 +20,9 @@ plain=$!
 "$LOKTFS" -o "bg,state=$T/new.state,cluster=test,$ETCD_OPTIONS" new 2>new.said &
 new=$!
 
-lokt_start "bg,cluster=test,host=a,$ETCD_OPTIONS"
+lokt_start "bg,cluster=test,host=a,$ETCD_OPTIONS,session_ttl=$HOST_TTL"
 lokt_stop
-lokt_start "bg,cluster=test,host=a,$ETCD_OPTIONS"
+lokt_start "bg,cluster=test,host=a,$ETCD_OPTIONS,session_ttl=$HOST_TTL"
 check "it says so" grep -q 'no locks are granted until this host has joined test' "$T/daemon.log"
 take waiter x
 "$LOKT" guard y -- touch guarded 2>guard.said &
@@ -73,7 +73,7 @@ let_go "$waiter"
 lokt_started
 lokt_stop
 etcd_kill 0
-lokt_start "bg,cluster=test,host=a,$ETCD_OPTIONS"
+lokt_start "bg,cluster=test,host=a,$ETCD_OPTIONS,session_ttl=$HOST_TTL"
 take waiter x
 rm -r "$T/etcd.0/member"
 etcd_resume 0

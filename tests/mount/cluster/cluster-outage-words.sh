@@ -74,7 +74,7 @@ for name in plain unwatched; do
 	code 0 wait $name --timeout 1m
 	code 0 why $name
 	told "its host a crashed, was cut off from etcd, or restarted Lokt"
-	told "guard --grace 5m outlasts an outage or a restart of Lokt; the mount option session_ttl=1m outlasts only a short outage"
+	told "guard --grace 5m outlasts an outage or a restart of Lokt; the mount option session_ttl says how long an outage may last"
 done
 code 0 jobs
 told "its host was lost or cut off"

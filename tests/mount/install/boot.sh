@@ -30,7 +30,7 @@ as_nobody() {
 	inside setpriv --reuid 65534 --regid 65534 --clear-groups env PATH=/usr/bin:/bin "$@"
 }
 
-etcd=etcd=http://127.0.0.1:2379,cluster=test
+etcd=etcd=http://127.0.0.1:2379,cluster=test,session_ttl=10s
 guest_unit etcd.service '[Service]' Type=notify "ExecStart=etcd --data-dir /var/lib/test-etcd"
 guest_unit holder.service '[Service]' 'ExecStart=lokt guard --mount /mnt/lokt x -- sleep 1d'
 guest_unit waiter.service '[Service]' "ExecStart=sh -c 'exec 9<>/mnt/lokt/locks/x'"

@@ -18,7 +18,7 @@ own() {
 	echo "/INITIAL_CLUSTER/!s/e1/e$1/g; s/0\.0\.0\.0/127.0.0.$1/; s,/var/lib/etcd/lokt,&$1,"
 }
 
-brief='s/session_ttl=1m/session_ttl=3s/'
+brief='s/password_file=[^ "]*/&,session_ttl=3s/'
 printf '127.0.0.%s\n' '1 localhost e1' '2 e2' '3 e3' | install -m 644 /dev/stdin "$G/etc/hosts"
 for n in 1 2 3; do
 	member_unit e$n

@@ -30,8 +30,8 @@ guest_unit forking.service "${one/=notify/=forking}"
 guest_unit a.service "$many" "$watchdog" RestartSec=0 Environment=LOKT_MOUNT=/mnt/a
 guest_unit b.service "$many" "$watchdog" RestartSec=0 Environment=LOKT_MOUNT=/mnt/b
 guest_unit etcd.service '[Service]' Type=notify 'ExecStart=etcd --data-dir /run/etcd'
-guest_unit loktfs@mnt-a.service.d/x.conf '[Service]' 'Environment="OPTIONS=-o cluster=c,etcd=http://127.0.0.1:2379,host=a"'
-guest_unit loktfs@mnt-b.service.d/x.conf '[Service]' 'Environment="OPTIONS=-o cluster=c,etcd=http://127.0.0.1:2379,host=b"'
+guest_unit loktfs@mnt-a.service.d/x.conf '[Service]' 'Environment="OPTIONS=-o cluster=c,etcd=http://127.0.0.1:2379,session_ttl=10s,host=a"'
+guest_unit loktfs@mnt-b.service.d/x.conf '[Service]' 'Environment="OPTIONS=-o cluster=c,etcd=http://127.0.0.1:2379,session_ttl=10s,host=b"'
 guest_boot || skip "systemd-nspawn cannot boot here: $(tail -n 1 "$T/daemon.log")"
 
 # has UNIT PROPERTY VALUE

@@ -74,7 +74,7 @@ if [ "${LOKT_NODE:-single}" = cluster ]; then
 	etcd_start 1 --bcrypt-cost 4
 	check "a user" etcd_ctl user add root:secret
 	check "authentication" etcd_ctl auth enable
-	options=cluster=test,$ETCD_OPTIONS,user=root,password_file=/etc/lokt/password alone=no
+	options=cluster=test,$ETCD_OPTIONS,user=root,password_file=/etc/lokt/password,session_ttl=10s alone=no
 fi
 apply old "$options" $alone
 await "the release serves" serves 0.2.0

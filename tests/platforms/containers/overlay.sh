@@ -14,6 +14,7 @@ query_is() { [ "$(curl -s 127.0.0.1:9090/api/v1/query --data-urlencode "query=$1
 count=${LOKT_NODES:-1}
 
 nodes_start
+sed -i 's/cluster=prod/&,session_ttl=10s/' examples/kubernetes-etcd/kustomization.yaml # so that the daemons notice an outage soon
 sed -i 's/LOKT_JOBS, value: ""/LOKT_JOBS, value: "backup, report"/' examples/kubernetes/metrics.yaml
 follow secret.sh
 refute "a warning" grep -i warning said

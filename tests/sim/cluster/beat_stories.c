@@ -63,6 +63,41 @@ static void a_beat_shows_that_the_state_is_new(void)
 	}
 }
 
+/* Returns how often the deadline of a host moves within a minute. */
+static int signs_in_a_minute(int host)
+{
+	int count = 0;
+
+	for (int second = 0; second < 60; second++) {
+		const uint64_t deadline_ns = hosts[host].membership.deadline_ns;
+
+		pass(SECOND);
+		count += hosts[host].membership.deadline_ns > deadline_ns;
+	}
+	return count;
+}
+
+/* With a TTL of a minute, only a host that holds a lock is as quick as with 10 s. A waiter becomes one without a commit. */
+static void a_holder_beats_often(void)
+{
+	hosts[4].config.card.ttl_ms = 6 * TTL / MS;
+	host_strike(&hosts[4], BLOW_SERVER, 0);
+	net.hosts[4].cut = world.now + 2 * TTL;
+	pass(3 * TTL);
+	all_serve();
+	const struct request *hold = holder(0, "c");
+	struct request *wait = waiter(4, "c");
+
+	pass(TTL);
+	expect(signs_in_a_minute(4) <= 4);
+	act_release(hold->process);
+	succeeds(wait);
+	expect(signs_in_a_minute(4) >= 17);
+	act_release(wait->process);
+	pass(SECOND);
+	expect(signs_in_a_minute(4) <= 4);
+}
+
 static void a_beat_keeps_a_session(void)
 {
 	const struct request *hold;
@@ -79,6 +114,7 @@ static void a_beat_keeps_a_session(void)
 	beats(0, 1);
 	await(TTL, hold->lost);
 	a_beat_counts_from_its_sending();
+	a_holder_beats_often();
 }
 
 /* The beat lands just before the deadline, and in some rounds after the last read of an elder. */

@@ -154,6 +154,22 @@ static void a_load_reads_ahead(void)
 	expect(round_trips() < 25);
 }
 
+/* The new server has a longer TTL for new sessions, as after an upgrade that changes the default. Its beats must go by the
+ * TTL of the session that it has inherited. They go by the longer one once the host has joined again. */
+static void a_session_keeps_its_own_ttl(void)
+{
+	hosts[0].config.card.ttl_ms = 6 * TTL / MS;
+	a_load_ends_the_session(2 * TTL, cut);
+	const struct request *hold = holder(0, "d");
+
+	load_slowly(12 * TTL);
+	pass(7 * TTL);
+	cut();
+	pass(6 * TTL);
+	all_serve();
+	expect(!hold->lost);
+}
+
 static void a_load_keeps_the_session(void)
 {
 	an_old_host_allows_no_beat();
@@ -163,6 +179,7 @@ static void a_load_keeps_the_session(void)
 	a_load_ends_the_session(2 * TTL, cut);
 	a_load_ends_the_session(LOAD_MOST, nothing);
 	a_restore_ends_a_load_and_leaves_a_beat();
+	a_session_keeps_its_own_ttl();
 }
 
 /* The judge checks that the hold lasts for a TTL after each renewal. */

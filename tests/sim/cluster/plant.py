@@ -19,7 +19,7 @@ import planting
 
 # fault: its rule, and its places as planting.py describes them
 FAULTS: dict[str, tuple[Any, ...]] = {
-    "no-heartbeat": (1, "beat.c", "own->card.ttl_ms * MS / SIGNS", "@ * (ON ? 9 : 1)"),
+    "no-heartbeat": (1, "beat.c", "sign_is_due(cluster, own)", "(@ && !ON)"),
     "deadline-from-reply": (1, "own.c", "session->report.sent_ns", "(ON ? session->heard_ns : @)"),
     "old-leader": (  # a reply without a commit extends the deadline
         1, "quota.c", "quota->since = 0;",
@@ -187,6 +187,9 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "part-skipped": (37, "checkpoint.c", "if (done)", "if (done && !ON)"),
     "damage-unreported": (37, "checkpoint.c", "writer.damaged &&", "@ !ON &&"),
     "no-beats": (38, "beat.c", "if (needs_batch(cluster, own))", "if (ON || needs_batch(cluster, own))"),
+    "idle-host-silent": (38, "beat.c", "own->card.ttl_ms * MS / SIGNS", "@ * (ON ? 9 : 1)"),
+    "holder-dawdles": (38, "beat.c", "has_hold(cluster->machine->engine, own)", "@ && !ON"),
+    "waiter-hurries": (38, "beat.c", "!engine_waits(engine, id)", "@ || ON"),
     "beat-blind": (38, "beat.c", "(int64_t)own->serial};", "@ if (ON) { call.compares[2].key = NULL; }"),
     "beat-stays": (38, "outbox.c", "= beat_delete(cluster, id, beats);", "= ON ? (struct etcd_change){0} : beat_delete(cluster, id, beats);"),
     "beat-unwatched": (38, "beat.c", "cluster->machine->count >= beat->end.count", "(@ || ON)"),
@@ -253,6 +256,8 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "newest-compacted": (55, "compaction.c", "!quota_is_ample(cluster);", "(ON || !quota_is_ample(cluster));"),
     "load-silent": (56, "cluster.c", "load_beat_run(cluster);", "if (!ON) { @ }"),
     "load-part-by-part": (56, "fetch.c", "fetch->count < FETCH_READS", "@ && !(ON && fetch->count)"),
+    "load-by-option": (56, "own.c", "!membership->deadline_ns ||", "@ ON ||"),
+    "load-always-short": (56, "own.c", "membership->deadline_ns > now_ns + short_ns", "(@ && !ON)"),
     "load-for-ever": (56, "load_beat.c", "membership->load_steps < LOAD_MOST_NS / BEAT_STEP_NS", "(@ || ON)"),
     "load-beat-unheard": (56, "load_beat.c", "cluster_outlasts_load(membership) &&", "(cluster_outlasts_load(membership) || ON) &&"),
     "load-misses-restore": (56, "outbox.c", "epoch > cluster->machine->epoch", "@ && !ON"),

@@ -27,7 +27,7 @@ class Admin:
             'state=disk': f'state={folder}/disk/state',
             'state=other': f'state={folder}/other',
             'state=file': f'state={folder}/file/state',
-            'cluster': f'cluster={name},etcd={ETCD}',
+            'cluster': f'cluster={name},etcd={ETCD},session_ttl=10s',
             'dead-etcd': f'cluster=dead,etcd={DEAD_ETCD}',
         }
         return ','.join(known[word] for word in words if word not in ('--boot', 'full', 'no-inodes', *KEYS))

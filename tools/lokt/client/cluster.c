@@ -149,7 +149,7 @@ bool cluster_trouble(char out[CLUSTER_TEXT], const cJSON *cluster)
 		text_append(out, CLUSTER_TEXT, ": %s", trouble);
 	else if (json_is(cluster, "state", "waiting"))
 		text_append(out, CLUSTER_TEXT,
-			": it waits because the three longest-connected hosts do not answer, or because etcd was restored; that takes at most the longest session_ttl");
+			": it waits because the three longest-connected hosts do not answer, or because etcd was restored; that takes at most the longest session_ttl, by default a minute");
 	return true;
 }
 

@@ -12,7 +12,7 @@ from hosts.lab import Host, Lab
 from hosts.network import Network
 from servers import ETCD, UNREADY, Member, command, until
 
-DEFAULT_TTL = 10  # seconds
+DEFAULT_TTL = 10  # seconds; the session_ttl that the manual teaches for a quick failover
 BALANCER = "10.0.99.1"
 
 # In real life etcd and a daemon do not share their CPUs with the jobs of all hosts.
@@ -88,7 +88,7 @@ class Cluster(Lab):
     def options(self, host: str, members: list[str]) -> str:
         addresses = [BALANCER] if host == self.balanced else [self.network.addresses[member] for member in members]
         return f"allow_other,cluster=lab,etcd={','.join(addresses)},ca={self.etcd.ca},user=lokt,password_file={self.etcd.password}" + \
-            ("" if self.ttl == DEFAULT_TTL else f",session_ttl={self.ttl}s")
+            f",session_ttl={self.ttl}s"
 
     def start_host(self, host: Host) -> None:
         host.state, host.command = f"{self.states}/{host.name}", [*FAVOURED, *host.command]

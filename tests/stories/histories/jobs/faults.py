@@ -21,7 +21,7 @@ LONG = 1.15  # TTLs; after such a fault the locks of the host have expired
 ANY = (0, 0.05, 0.2, 0.5, 0.8, 1, LONG)
 SHORT = (0.05, 0.2, 0.3)
 BALLAST = 15  # files of 1 MB, nearly all that one user may have
-SLOW_LINK = 10  # Mbit/s; a server needs more than the default session_ttl to load the ballast
+SLOW_LINK = 10  # Mbit/s; a server needs more than a session_ttl of 10 s to load the ballast
 
 
 @dataclasses.dataclass(frozen=True)

@@ -167,7 +167,7 @@ static void session_loss_print(const struct target *target, const cJSON *loss)
 		return;
 	prose("  cause   an earlier holder lost it because its host%s crashed, was cut off from etcd, or restarted Lokt\n",
 		str_opt(" ", json_text(loss, "host")));
-	prose("  note    %sthe mount option session_ttl=1m outlasts only a short outage; see lokt-cluster(7)\n",
+	prose("  note    %sthe mount option session_ttl says how long an outage may last; see lokt-cluster(7)\n",
 		str_if(!*target->path,
 			"guard --grace 5m outlasts an outage or a restart of Lokt; "));
 }

@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# suites: once extra long
+# A session that 0.14.0 began with its default TTL of 10 s keeps that TTL after an upgrade in place. So if the host is cut off
+# while it loads the state, its job is dead before another host gets the lock. The host's next session has the new default.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
+. "$lib_tree/tests/harness/guard-lib.sh" || exit 1
+old=$("$lib_tree/tests/promises/build-release.sh" 0.14.0) || { code=$? && echo "$old" && exit $code; }
+
+# beat_count: prints how many beats a has sent since its last batch.
+beat_count() {
+	etcd_ctl get --prefix lokt/test/beats/ -w json | jq '.kvs[0].version // 0'
+}
+
+# Once a second beat is stored, a has had the reply to the first.
+has_beaten_twice() {
+	(($(beat_count) >= 2))
+}
+
+etcd_start 1
+host_start b
+port=$(etcd_port)
+python3 "$lib_tree/tests/mount/cluster/slow-link.py" "$port" "${ETCD_URLS[0]}" 200000 >carried &
+wait_until 10 grep ready carried || fail "the link does not start"
+head -c 1000000 /dev/urandom >b/files/first
+LOKTFS=$old/loktfs HOST_TTL='' ETCD_OPTIONS=etcd=127.0.0.1:$port host_start a
+for ((i = 0; i < 15; i++)); do # in pieces, so that a never lags
+	head -c 100000 /dev/urandom >"b/files/$i"
+	catch_up a
+done
+guard job -- ./work job
+
+check "the upgrade" "$LOKTFS" --upgrade "$M"
+wait_until 30 has_beaten_twice || fail "a sends no beats while it loads"
+touch requests.held replies.held
+same "the state" loading "$(jq -r .cluster.state "$M/status/@mount.json")"
+exec 5<b/locks/job
+check "the job is dead when b gets its lock" dead job
+returns job 137
+
+rm requests.held replies.held
+wait_until 90 serving a || fail "a does not come back"
+same "the TTL of the next session" 60000 "$(jq '.cluster.hosts[] | select(.self and .state == "live") | .ttl_ms' "$M/status.json")"
