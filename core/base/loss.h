@@ -14,14 +14,22 @@
 /* Marks the name of a quarantined end of the log that a power failure explains. It is no sign of a bad disk. */
 #define LOSS_UNSYNCED "unsynced."
 
-enum loss { LOSS_NONE, LOSS_MISSING, LOSS_EMPTY, LOSS_OUTDATED, LOSS_REPLACED, LOSSES };
+enum loss {
+	LOSS_NONE,
+	LOSS_MISSING,
+	LOSS_EMPTY,
+	LOSS_OUTDATED,
+	LOSS_REPLACED,
+	LOSS_DAMAGED,
+	LOSSES
+};
 
 /* Returns the keyword for the way in which the audit log was lost. The link LOSS_NOTE and the log line "token-jump"
  * contain it. */
 static inline const char *loss_word(enum loss loss)
 {
-	static const char *const words[LOSSES] = {
-		"", "state-missing", "state-empty", "state-outdated", "state-replaced"};
+	static const char *const words[LOSSES] = {"", "state-missing", "state-empty",
+		"state-outdated", "state-replaced", "state-damaged"};
 
 	return words[loss];
 }
@@ -29,8 +37,8 @@ static inline const char *loss_word(enum loss loss)
 /* Returns how the audit log was lost, as words that complete the sentence "the state directory ...". */
 static inline const char *loss_cause(enum loss loss)
 {
-	static const char *const causes[LOSSES] = {
-		"", "was missing", "was empty", "had an older log", "had another log"};
+	static const char *const causes[LOSSES] = {"", "was missing", "was empty",
+		"had an older log", "had another log", "had a damaged log"};
 
 	return causes[loss];
 }
@@ -40,6 +48,8 @@ static inline const char *loss_advice(enum loss loss)
 {
 	if (loss == LOSS_OUTDATED)
 		return "check that it is the newest copy, and mount a backup with -o restored";
+	if (loss == LOSS_DAMAGED)
+		return "check the disk, and repeat the lost leases, freezes and declarations";
 	if (loss == LOSS_REPLACED)
 		return "check that state= names the directory of this mount";
 	return "check that its disk is mounted, and that it outlasts reboots and containers; "

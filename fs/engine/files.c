@@ -322,11 +322,13 @@ static void local_edit(struct host *host, struct proposal *proposal, struct file
 /* Syncs the contents of a file, then the log, which has its name. */
 static int local_sync(struct host *host, const struct node *node)
 {
-	const int err = node && node->type == NODE_FILE
+	int err = node && node->type == NODE_FILE
 		? contents_sync(host->contents, journal_directory(&host->journal), node->number)
 		: 0;
 
-	return err == 0 ? journal_sync(&host->journal) : err;
+	if (err == 0 && (err = journal_sync(&host->journal)) == 0)
+		journal_note_safe(&host->journal);
+	return err;
 }
 
 static void local_drop(struct host *host, uint64_t number, bool run)

@@ -56,13 +56,14 @@ struct host_setup {
 	int lock;          /* on that directory */
 	uint64_t keep;     /* bytes of the log */
 	struct seen *seen; /* the last line that a server before saw in it, and will say ours */
-	/* A single host needs only `debt` of the rest, and the name in `uplink`, which may be NULL. */
+	/* A single host needs only `again`, `debt` and `restored` of the rest, and the name in `uplink`, which may be NULL. */
 	const struct uplink_options *uplink;
 	const struct settings *settings;
 	struct membership *membership;
 	bool again;        /* this server continues a live mount */
 	struct debt *debt; /* of a single host, or NULL */
 	struct backlog *backlog;
+	bool restored; /* the mount has that option */
 };
 
 /* Chooses the backend. It opens the log, checks it and recovers from it, or joins the cluster. `host` is zeroed, but for its

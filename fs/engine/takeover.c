@@ -178,7 +178,8 @@ int log_take_over(struct host *host)
 	const struct host_setup setup = {.state = journal->disk.path,
 		.lock = journal->disk.held,
 		.keep = journal->disk.keep,
-		.seen = &seen};
+		.seen = &seen,
+		.again = true};
 	int err;
 
 	if (clock_mono() < journal->takeover_ns)

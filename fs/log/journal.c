@@ -67,6 +67,8 @@ int journal_append(struct journal *journal, const struct record *records, size_t
 	seen_set(journal->seen, &journal->chain.head, disk_end(&journal->disk));
 	if (look)
 		journal_note_end(journal);
+	if (sync)
+		journal_note_safe(journal);
 	return 0;
 }
 
@@ -121,6 +123,8 @@ int journal_rotate(struct journal *journal, bool safe)
 	engine_checkpointed(journal->engine, &record);
 	note_end_write(
 		journal->disk.dir, &journal->chain.head); /* or nobody would miss this file */
+	if (safe)
+		journal_note_safe(journal);
 	return 0;
 }
 
@@ -335,4 +339,9 @@ void journal_note_end(struct journal *journal)
 {
 	if (!journal->ending || faccessat(journal->disk.dir, NOTE_END, F_OK, 0) == 0)
 		note_end_write(journal->disk.dir, &journal->chain.head);
+}
+
+void journal_note_safe(struct journal *journal)
+{
+	note_safe_write(journal->disk.dir, journal->chain.head.seq);
 }

@@ -132,6 +132,9 @@ bool journal_sync_behind(struct journal *journal);
 /* Notes where the log ends, so that a start notices when lines are missing. Creates no file once `ending` is set. */
 void journal_note_end(struct journal *journal);
 
+/* Notes that a client relies on all lines so far, so that no mount starts without them: see shortfall.h. They must be synced. */
+void journal_note_safe(struct journal *journal);
+
 /* Notes that the log cannot be written because of `err`, and tells the operator: once a minute, and when the reason
  * changes. */
 void journal_fail(struct journal *journal, int err);

@@ -56,6 +56,9 @@ bool journal_open(
 			   &journal->found)) {
 		journal->outdated =
 			journal->disk.count > 0 && journal->found.format < RECORD_FORMAT;
+		/* The log goes on without the lost lines, so the next start must not miss them. */
+		if (note_safe(journal->disk.dir) > journal->chain.head.seq)
+			note_safe_remove(journal->disk.dir);
 		return true;
 	}
 	disk_close(&journal->disk);

@@ -58,6 +58,8 @@ static void line_note(struct reading *reading, const struct record *record)
 		strcpy(recovery->boot, record->boot);
 		recovery->format = record->format;
 	}
+	if (record->kind == RECORD_CHECKPOINT || record_outlives_machine(record))
+		recovery->lasting = reading->chain->head.seq;
 	if (reports_log_damage(record)) /* and no checkpoint came after it */
 		recovery->damaged = true;
 	if (record->kind == RECORD_START || (record->kind == RECORD_RECOVER && !record->detail[0]))
@@ -436,7 +438,7 @@ int recovery_peek(int dir, struct totals *live, uint64_t *token)
 {
 	struct engine *engine = NULL;
 	struct recovery recovery = {0};
-	struct chain chain;
+	struct chain chain = {0};
 	struct reading reading = {.engine = &engine, .chain = &chain, .recovery = &recovery};
 	size_t len = 0, good;
 	char *data = newest_load(dir, &len);
@@ -446,7 +448,7 @@ int recovery_peek(int dir, struct totals *live, uint64_t *token)
 	if (data && reading_begin(&reading)) {
 		good = lines_replay(&reading, data, len);
 		if (good > 0 && !memchr(data + good, '\n', len - good) &&
-			recovery.format <= RECORD_FORMAT)
+			recovery.format <= RECORD_FORMAT && chain.head.seq >= note_safe(dir))
 			err = engine_age(engine, &recovery);
 		else if (!recovery.no_memory)
 			err = EBADMSG;
@@ -456,4 +458,71 @@ int recovery_peek(int dir, struct totals *live, uint64_t *token)
 	engine_destroy(engine);
 	free(data);
 	return err;
+}
+
+/* Returns true if `rest` is at most the start of the line that follows `chain`. */
+static bool is_cut_short(struct chain chain, const char *rest, size_t len)
+{
+	if (len == 0)
+		return true;
+	if (chain.head.seq == 0)
+		chain_adopt(&chain, rest, len - 1);
+	const bool newline_is_damaged = chain_check(&chain, rest, len - 1) == OK;
+
+	return *rest == '{' && !memchr(rest, '\n', len) && !memchr(rest, '\0', len) &&
+		!newline_is_damaged;
+}
+
+/* Replays one segment, and updates `valid` from it. Returns 0 or an errno. */
+static int segment_survey(
+	struct reading *reading, int dir, const struct segment *segment, struct valid_part *valid)
+{
+	size_t len = 0;
+	char *data = segment_load(dir, segment, &len);
+
+	if (!data)
+		return errno;
+	const size_t good = lines_replay(reading, data, len);
+
+	valid->seq = good > 0 ? reading->chain->head.seq : 0;
+	valid->damage_follows |= !is_cut_short(*reading->chain, data + good, len - good);
+	free(data);
+	return reading->recovery->no_memory ? ENOMEM : 0;
+}
+
+/* Goes back to the newest segment that begins with a line that counts, as recover() does. Returns 0 or an errno. */
+static int segments_survey(struct reading *reading, int dir, struct valid_part *valid)
+{
+	struct segment *segments = NULL;
+	size_t count = 0;
+	int err = segments_find(dir, &segments, &count) ? 0 : errno;
+
+	while (err == 0 && valid->seq == 0 && count-- > 0) {
+		if (segments[count].odd)
+			valid->damage_follows = true;
+		else if (reading_begin(reading))
+			err = segment_survey(reading, dir, &segments[count], valid);
+		else
+			err = ENOMEM;
+	}
+	free(segments);
+	return err;
+}
+
+bool recovery_measure(int dir, struct valid_part *valid)
+{
+	struct engine *engine = NULL;
+	struct recovery recovery = {0};
+	struct chain chain = {0};
+	struct reading reading = {.engine = &engine, .chain = &chain, .recovery = &recovery};
+
+	*valid = (struct valid_part){0};
+	const int err = segments_survey(&reading, dir, valid);
+	const uint64_t next = valid->seq > 0 ? token_bound(dir, engine) : note_tokens(dir);
+
+	recovery.last_ms = reading.wall_ms;
+	valid->token = recovery_token_restored(&recovery, next, clock_now().wall_ms);
+	engine_destroy(engine);
+	errno = err;
+	return err == 0;
 }

@@ -30,6 +30,7 @@ struct recovery {
 	uint32_t format;            /* of the checkpoint, as record::format */
 	uint64_t lines;             /* that were read */
 	uint64_t events;            /* that the log has had in all */
+	uint64_t lasting; /* `seq` of the last checkpoint or line that must outlive the machine */
 	uint64_t holds, leases, freezes;
 	uint64_t missing;  /* lines at the end that somebody had seen */
 	uint64_t ahead_ms; /* how far the last line's time lies ahead of this machine's clock */
@@ -53,6 +54,16 @@ struct known {
 bool recover(struct disk *disk, const struct known *known, struct engine **engine,
 	struct chain *chain, struct recovery *recovery);
 
+/* The part of a log that recover() would believe. */
+struct valid_part {
+	uint64_t seq;        /* of its last line; 0: it has none */
+	uint64_t token;      /* above all that were granted, also in lines that are lost */
+	bool damage_follows; /* more follows it than the start of a line */
+};
+
+/* Finds that part of the log in `dir`. Changes nothing. Returns false with errno set. */
+bool recovery_measure(int dir, struct valid_part *valid);
+
 /* Returns a token above all that were granted since this log was copied, also by earlier restores of the same copy.
  * `next` is the log's own next token. */
 uint64_t recovery_token_restored(const struct recovery *recovery, uint64_t next, int64_t wall_ms);
@@ -66,7 +77,7 @@ bool recovery_try(const char *state);
 
 /* Counts the holds, leases and freezes that a start on the log in `dir` would keep now, and writes a `token` above all
  * that it has granted. Changes nothing. Returns 0, EBADMSG
- * if the log is damaged or of a newer format, or another errno. */
+ * if the log is damaged, lacks synced lines or is of a newer format, or another errno. */
 int recovery_peek(int dir, struct totals *live, uint64_t *token);
 
 #endif

@@ -49,6 +49,7 @@ static bool log_open(struct daemon *daemon, const char *state, int lock)
 		.settings = &options->settings,
 		.membership = &head->membership,
 		.again = head->init_len > 0,
+		.restored = options->restored,
 		.debt = daemon->carry.debt,
 		.backlog = daemon->carry.backlog};
 

@@ -16,6 +16,7 @@
 #include "state_file.h"
 
 #define SYNCED "user.lokt.synced"
+#define SAFE "user.lokt.safe"
 /* How far the file "tokens" is kept above the log's limit. Each reboot raises that limit by a million. */
 #define TOKENS_AHEAD 10000000
 
@@ -172,13 +173,19 @@ void note_end_write(int dir, const struct chain_head *head)
 	file_close(&fd);
 }
 
-uint64_t note_synced(int dir)
+/* Returns the number in an extended attribute, or 0. */
+static uint64_t attribute_said(int fd, const char *name)
 {
 	struct line line = {0};
-	const ssize_t len = fgetxattr(dir, SYNCED, line.text, sizeof(line.text) - 1);
+	const ssize_t len = fgetxattr(fd, name, line.text, sizeof(line.text) - 1);
 
 	line.len = len > 0 ? (size_t)len : 0;
 	return tokens_said(&line);
+}
+
+uint64_t note_synced(int dir)
+{
+	return attribute_said(dir, SYNCED);
 }
 
 void note_synced_write(int dir, uint64_t offset)
@@ -187,6 +194,34 @@ void note_synced_write(int dir, uint64_t offset)
 
 	if (fsetxattr(dir, SYNCED, line.text, line.len, 0) != 0)
 		fremovexattr(dir, SYNCED); /* the old value would hide the loss of later lines */
+}
+
+uint64_t note_safe(int dir)
+{
+	int fd = file_open(dir, NOTE_END, O_RDONLY);
+	const uint64_t seq = fd >= 0 ? attribute_said(fd, SAFE) : 0;
+
+	file_close(&fd);
+	return seq;
+}
+
+void note_safe_write(int dir, uint64_t seq)
+{
+	const struct line line = line_of_tokens(seq);
+	int fd = file_open(dir, NOTE_END, O_RDONLY);
+
+	if (fd >= 0)
+		fsetxattr(fd, SAFE, line.text, line.len, 0);
+	file_close(&fd);
+}
+
+void note_safe_remove(int dir)
+{
+	int fd = file_open(dir, NOTE_END, O_RDONLY);
+
+	if (fd >= 0 && fremovexattr(fd, SAFE) == 0)
+		fsync(fd);
+	file_close(&fd);
 }
 
 bool note_loss(int dir, enum loss *loss, uint64_t *token)

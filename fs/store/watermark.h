@@ -4,7 +4,7 @@
  *   tokens   a number above every token that was granted; synced
  *   end      how far the log had come when somebody last looked, so that it is noticed when its end is missing;
  *            not synced, and it may lag behind
- *   lost     that a start found the log gone or replaced, and the least token from then on; synced. It is a link: see
+ *   lost     that a start found the log gone, replaced or damaged, and the least token from then on; synced. It is a link: see
  *            core/base/loss.h
  *
  * None is a second truth: the log itself is what counts. What is no such line is set aside before one is written
@@ -53,6 +53,21 @@ uint64_t note_synced(int dir);
 /* Notes that offset. Call it before the sync: ext4 and XFS then commit the note with the lines, so it does not lag behind a
  * line that a client relies on. A failure is no error. */
 void note_synced_write(int dir, uint64_t offset);
+
+/* Returns the `seq` of the last line that was synced for a client, or 0 if that is not known, as on a file system without user
+ * attributes.
+ *
+ * It is an extended attribute, because Btrfs checks metadata even where it keeps no checksums of data, and so never reads it
+ * from a stale mirror. It is on the file `end` and not on the directory, so that it leaves with the log when the directory is
+ * emptied or its host joins a cluster. */
+uint64_t note_safe(int dir);
+
+/* Notes that line. Call it only after the sync: the note may lag behind, but if it were ahead, a power failure would look like
+ * damage. A failure is no error. */
+void note_safe_write(int dir, uint64_t seq);
+
+/* Removes that note, and syncs the removal. A failure is no error. */
+void note_safe_remove(int dir);
 
 /* Reads the loss that was noted, or LOSS_NONE, and the least token from then on. Returns false, with errno set, if the link
  * cannot be read. */

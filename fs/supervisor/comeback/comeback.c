@@ -10,6 +10,7 @@
 
 #include "choice.h"
 #include "fs/log/recovery.h"
+#include "fs/log/shortfall.h"
 #include "fs/store/directory.h"
 #include "fs/store/occupant.h"
 #include "fs/store/state_file.h"
@@ -216,7 +217,8 @@ static bool loss_check(const struct comeback *comeback)
 		ok ? choice_loss(&look, noted, comeback->missing, options->restored) : LOSS_NONE;
 
 	if (loss != LOSS_NONE)
-		ok = loss_record(options, dir, loss, noted);
+		ok = shortfall_check(options->state, options->restored) &&
+			loss_record(options, dir, loss, noted);
 	file_close(&dir);
 	return ok;
 }

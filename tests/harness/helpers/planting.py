@@ -39,20 +39,20 @@ def write(faults: Faults, directory: str, *sources: str) -> None:
             new.write(alter(faults, name, old.read()))
 
 
-def violation(fault: str, command: Sequence[str]) -> Optional[str]:
-    """Returns the judge's first complaint, or None. A crash does not count."""
+def violation(fault: str, command: Sequence[str], mark: str) -> Optional[str]:
+    """Returns the judge's first complaint, which follows `mark`, or None. A crash does not count."""
     with subprocess.Popen(command, env={**os.environ, "LOKT_PLANT": fault}, stdout=subprocess.PIPE, text=True) as run:
         assert run.stdout
-        found = next((line.split("violation: ")[1].strip()[:100] for line in run.stdout if "violation: " in line), None)
+        found = next((line.split(mark)[1].strip()[:100] for line in run.stdout if mark in line), None)
         run.kill()
         return found
 
 
-def check(commands: Mapping[str, Sequence[str]]) -> bool:
+def check(commands: Mapping[str, Sequence[str]], mark: str = "violation: ") -> bool:
     """Runs the command of each fault with that fault awake. Returns true if a fault is not caught."""
     missed = False
     for fault, command in commands.items():
-        found = violation(fault, command)
+        found = violation(fault, command, mark)
         print(f"{fault:26} {found or 'NOT CAUGHT'}", flush=True)
         missed |= not found
     return missed

@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
 # suites: both long
 # The files of the log are damaged while nobody serves, each in turn: what fails its check is set aside
-# and told, never believed and never deleted; what is sound before it goes on.
+# and told, never believed and never deleted; what is sound before it goes on. log-shortfall.sh has the damage
+# that takes synced lines, and is refused.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/damage-lib.sh" || exit 1
 
 need jq sha256sum
 max=65536 # eight files' worth of history, so that there are several
@@ -124,12 +126,6 @@ broken "another log" another-log 0
 
 # A bit flips. In the last file: what comes after it is set aside. In an older one the line is served as it
 # lies there, and shows.
-flip() {
-	local byte
-	byte=$(od -An -tu1 -j "$2" -N 1 "$1")
-	# shellcheck disable=SC2059
-	printf "\\x$(printf %x $((byte ^ 1)))" | dd of="$1" bs=1 seek="$2" conv=notrunc status=none
-}
 again
 flip "$S/$last" $(($(size "$last") - 1000))
 serves "a flipped bit"
@@ -243,9 +239,11 @@ serves sound
 cat "$S"/log.* >"$T/log"
 verify_chain "$T/log" '*'
 
-# No log is left: the tokens go on all the same.
+# No log is left, which is refused. If nothing says what was synced, the tokens go on all the same.
 again
 rm "$S"/log.*
+! attributes_work || log_refused "no log" "ends after entry 0"
+safe_note_drop
 lokt_start audit_max=$max
 exec 9<>"$L/x@try"
 [ "$(jq .token <&9)" -gt "$token" ] || fail "no log: the tokens go back"

@@ -3,6 +3,7 @@
 # A log of a newer format is refused before anything in the state directory is touched: an older program would take
 # its lines for damage.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/damage-lib.sh" || exit 1
 
 need jq sha256sum
 
@@ -69,6 +70,7 @@ lokt_stop
 # A format that only damage made newer is damage.
 rm -rf "$S" && cp -a "$T/good" "$S"
 sed -i '1s/"format":8/"format":9/' "$file"
+! attributes_work || log_give_up "a damaged format"
 lokt_start
 check "damage is set aside" happened '.event == "corrupt-break"'
 lokt_stop

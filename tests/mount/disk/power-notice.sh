@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
 # suites: checked
-# A power failure that takes only unsynced lines gets one notice. Any other loss is still called damage.
+# A power failure that takes only unsynced lines gets one notice. Any other loss is still called damage, and is
+# refused if the note of the last line that was synced for a client has reached the disk.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/damage-lib.sh" || exit 1
 . "$lib_tree/tests/harness/power-lib.sh" || exit 1
 
 need python3
@@ -49,10 +51,14 @@ calm() {
 	refute "$1: a warning" grep -E 'damaged|failed their check|check the disk' "$T/daemon.log" "$T/said"
 	check "$1: the lease" state_is "$1" held
 }
+# That note is written after the sync, so the power may fail before it is on the disk.
 warns() {
-	scene "$@"
+	scene "$1" "$2; safe_note_drop" "${@:3}"
 	check "$1: the warning" grep -q 'is damaged' "$T/daemon.log"
 	check "$1: doctor" told 'check the disk'
+}
+note_sync() {
+	sync "$S/end"
 }
 upgrade() {
 	check "the upgrade" "$LOKTFS" --upgrade "$M"
@@ -76,4 +82,10 @@ stale=$(note get)$'\n'
 lokt_stop
 lokt_launch lease_ttl=1h
 warns stale-note 'lose $((synced - 1)); note set "$stale"'
+calm noted 'lose $synced' note_sync
+scene refused 'lose $((synced - 1)); log_give_up "a synced line"' note_sync
+# The way out must last, or the next power failure would need a person.
+power_off
+disk_mount
+lokt_launch
 lokt_stop

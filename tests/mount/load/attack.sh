@@ -2,6 +2,7 @@
 # suites: checked first
 # What an attacker found, each as he found it.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/damage-lib.sh" || exit 1
 
 # "looking never acquires": lsattr(1) asks for flags, for which the kernel opens the file once more.
 lokt_start
@@ -46,6 +47,7 @@ for damage in x 'head -c 4096 /dev/urandom' x 'head -c 300 /dev/urandom' 'head -
 		printf x >>"$file"
 	else
 		$damage >"$file"
+		safe_note_drop # or the log is refused, and the way out takes its tokens from the clock
 	fi
 done
 lokt_start

@@ -12,7 +12,7 @@ endforeach
 sim_calls = []
 foreach name : [
   'open64', 'openat64', 'mkdir', 'mkdirat', 'flock', 'write', 'pwrite64', 'pread64', 'ftruncate64', 'fsync',
-  'fstatvfs64', 'getentropy', 'fsetxattr', 'fgetxattr', 'readlinkat',
+  'fstatvfs64', 'getentropy', 'fsetxattr', 'fgetxattr', 'fremovexattr', 'readlinkat',
   'fdatasync', 'renameat', 'renameat2', 'fallocate64', 'unlinkat', 'fstat64', 'fstatat64',
   'stat64', 'fdopendir', 'readdir64', 'closedir', 'dprintf', 'close', 'read', 'poll',
   'timerfd_create', 'timerfd_settime', 'signalfd', 'sigprocmask', 'signal', 'epoll_create1',
@@ -42,6 +42,16 @@ lokt_sim = executable('lokt-sim', sim_sources, link_with: sim_daemon, link_args:
   dependencies: [core, fuse, crypto], override_options: 'b_lto=false', build_by_default: sim_plain)
 programs += lokt_sim
 if sim_plain
+  sim_plant = find_program('plant.py')
+  sim_planted = custom_target(input: '../../../fs/log/journal.c', output: 'planted_journal.c',
+    command: [sim_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: ['plant.py', '../../harness/helpers/planting.py'])
+  # The linker takes from the library only what the planted copy does not define.
+  lokt_sim_planted = executable('lokt-sim-planted', sim_planted, objects: lokt_sim.extract_objects(sim_sources),
+    include_directories: include_directories('../../../fs/log'), implicit_include_directories: false,
+    link_with: sim_daemon, link_args: sim_calls, dependencies: [core, fuse, crypto], override_options: 'b_lto=false')
+  programs += lokt_sim_planted
+  test('sim-planted', sim_plant, args: ['check', lokt_sim_planted, '--seeds', '1-72', '--jobs', '1'], suite: ['proof', 'release'],
+    timeout: limit)
   test('sim', lokt_sim, args: ['--seeds', '1-72'], suite: ['proof', 'background'], timeout: 3600)
   # Each of these has failed in a search.
   foreach seed : [152, 176, 183, 196, 219, 258, 277, 312, 385, 1000015, 1000034, 1000042, 1000043, 1000055, 1000079, 1000163, 1000196, 1000228,

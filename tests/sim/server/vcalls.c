@@ -396,19 +396,32 @@ int __wrap_renameat2(int from_dir, const char *from, int to_dir, const char *to,
 	return __wrap_renameat(from_dir, from, to_dir, to);
 }
 
-/* The only attribute is the note of how far the log was synced. A power failure keeps it. */
+/* The directory and each file have room for one attribute. A power failure keeps it, whatever it does to the lines. */
+static char *attribute_of(int fd)
+{
+	struct vfd *vfd = vfd_of(fd);
+
+	return vfd->kind == VFD_FILE ? vfd->vfile->attribute : world->synced_note;
+}
+
 int __wrap_fsetxattr(int fd, const char *name, const void *value, size_t len, int flags)
 {
-	(void)fd, (void)name, (void)flags;
-	snprintf(world->synced_note, sizeof(world->synced_note), "%.*s", (int)len,
-		(const char *)value);
+	(void)name, (void)flags;
+	snprintf(attribute_of(fd), ATTRIBUTE_ROOM, "%.*s", (int)len, (const char *)value);
 	return 0;
 }
 
 ssize_t __wrap_fgetxattr(int fd, const char *name, void *value, size_t room)
 {
-	(void)fd, (void)name;
-	return snprintf(value, room, "%s", world->synced_note);
+	(void)name;
+	return snprintf(value, room, "%s", attribute_of(fd));
+}
+
+int __wrap_fremovexattr(int fd, const char *name)
+{
+	(void)name;
+	*attribute_of(fd) = '\0';
+	return 0;
 }
 
 /* The virtual disk has no symbolic links. */

@@ -45,6 +45,7 @@ int __wrap_renameat(int from_dir, const char *from, int to_dir, const char *to);
 int __wrap_renameat2(int from_dir, const char *from, int to_dir, const char *to, unsigned flags);
 int __wrap_fsetxattr(int fd, const char *name, const void *value, size_t len, int flags);
 ssize_t __wrap_fgetxattr(int fd, const char *name, void *value, size_t room);
+int __wrap_fremovexattr(int fd, const char *name);
 ssize_t __wrap_readlinkat(int dir, const char *name, char *target, size_t room);
 int __wrap_fallocate64(int fd, int mode, off_t offset, off_t len);
 int __wrap_unlinkat(int dir, const char *name, int flags);

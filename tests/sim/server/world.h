@@ -240,6 +240,8 @@ struct kernel {
 };
 
 /* A file of the state directory: what is read of it, and what would be after a crash of the machine. */
+#define ATTRIBUTE_ROOM 32 /* for the value of an extended attribute */
+
 struct vfile {
 	bool used;
 	char name[80], durable_name[80]; /* empty: it has none */
@@ -248,6 +250,7 @@ struct vfile {
 	uint32_t room;  /* bytes allocated, if more than `len` */
 	uint32_t clean; /* so many bytes at its beginning are as they were synced */
 	bool locked;
+	char attribute[ATTRIBUTE_ROOM];
 	int64_t written_ns; /* CLOCK_REALTIME */
 	char *data, *durable;
 };
@@ -491,10 +494,10 @@ struct world {
 	struct disk_faults faults;
 	struct watch watches[WATCHES];
 	unsigned n_watches;
-	struct watched watched[WATCHED]; /* files whose end the server wants to hear of */
-	char told_by_server[256];        /* its last message */
-	char synced_note[32];            /* the attribute of the state directory */
-	uint64_t lines_seen;             /* of the log */
+	struct watched watched[WATCHED];  /* files whose end the server wants to hear of */
+	char told_by_server[256];         /* its last message */
+	char synced_note[ATTRIBUTE_ROOM]; /* the attribute of the state directory */
+	uint64_t lines_seen;              /* of the log */
 	bool branches; /* where the server may die another run begins: see run.h */
 
 	/* What a thread of the server's has to do; NULL: there is none. Its work is done in one piece, when the server asks

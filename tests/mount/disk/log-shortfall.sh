@@ -1,0 +1,148 @@
+#!/usr/bin/env bash
+# suites: checked
+# A single host does not mount a log that lacks lines which were synced for a client, until a person gives them up.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/damage-lib.sh" || exit 1
+
+attributes_need
+# fresh: unmounts, and puts back the sound state. Sets $file to its newest file.
+fresh() {
+	! mounted || lokt_stop
+	lokt_forget
+	rm -rf "$S" && cp -a "$T/sound" "$S" || exit 1
+	file=$(lib_stored | tail -n 1)
+}
+# line_of NAME: prints the offset in $file of the first line about that name.
+line_of() {
+	grep -ab -m 1 "\"name\":\"$1\"" "$file" | cut -d: -f1
+}
+# zero FROM [BYTES]: overwrites a part of $file, or all from there on.
+zero() {
+	dd if=/dev/zero of="$file" bs=1 seek="$1" count="${2:-$(($(stat -c %s "$file") - $1))}" conv=notrunc status=none
+}
+token() {
+	jq .token <>"$L/token"
+}
+
+lokt_start
+: >"$L/old"
+: >"$M/leases/first@ttl=1h"
+cp -a "$S" "$T/stale"
+: >"$L/between"
+: >"$M/leases/db@ttl=1h"
+for _ in {1..5}; do : >"$L/later"; done
+last=$(token)
+lokt_stop
+cp -a "$S" "$T/sound"
+fresh
+between=$(line_of between) db=$(line_of db) later=$(line_of later)
+
+# ---- Only unsynced lines are lost, as in a power failure ----
+for damage in "truncate -s $later" "truncate -s $((later + 50))" "zero $later" "zero $((later + 20)) 400"; do
+	fresh
+	[[ $damage = zero* ]] && $damage || $damage "$file"
+	lokt_start
+	check "$damage: the lease" state_is db held
+done
+
+# ---- Damaged lines are refused, also with restored ----
+for damage in "flip $file $((between + 30))" "flip $file 30" "flip $file $((later - 1))" "zero $db" "zero $between 10" \
+	"truncate -s $later $file; flip $file $((later - 1))" "rm $file; mkdir $file"; do
+	fresh
+	eval "$damage"
+	log_refused "$damage" "is damaged after entry"
+	log_refused "$damage, restored" "is damaged after entry" restored
+done
+
+# ---- A log that ends early is refused, unless it is restored ----
+for damage in "truncate -s $db" "truncate -s $((later - 1))" "truncate -s 0" rm; do
+	fresh
+	$damage "$file"
+	log_refused "$damage" "ends after entry"
+	lokt_start restored
+	[ "$(token)" -gt "$last" ] || fail "$damage: a token repeats"
+	lokt_stop
+	lokt_start # needs the option no more
+done
+
+# ---- A stale mirror has older data in each file, but the newest metadata ----
+fresh
+lokt_start
+lokt_stop
+size=$(stat -c %s "$file")
+for name in "${file##*/}" end tokens; do cat "$T/stale/$name" >"$S/$name"; done
+truncate -s "$size" "$file"
+log_refused "a stale mirror" "is damaged after entry"
+"$LOKT" mount -o "state=$S" "$M" >"$T/said" 2>&1 && fail "lokt mount starts"
+told "touch $S/accept-loss"
+
+# ---- The way out works once ----
+log_give_up "a stale mirror"
+lokt_start
+check "the lease before the damage" state_is first held
+check "the lease behind it" state_is db free
+[ "$(token)" -gt "$last" ] || fail "a token repeats after the way out"
+check "the log tells it" happened '.event == "token-jump" and .detail == "state-damaged"'
+"$LOKT" --mount "$M" doctor >"$T/said"
+told "had a damaged log"
+lokt_kill
+lokt_start
+: >"$M/leases/again@ttl=1h"
+lokt_stop
+file=$(lib_stored | tail -n 1)
+flip "$file" $(($(line_of again) + 30))
+log_refused "a second damage" "is damaged after entry"
+
+# A cut at the end of a line leaves no other trace if `end` lags behind. The tokens must jump all the same.
+fresh
+truncate -s "$db" "$file"
+cat "$T/stale/end" >"$S/end"
+log_give_up "a clean cut"
+lokt_start
+[ "$(token)" -gt "$last" ] || fail "a token repeats after a clean cut"
+
+# If the disk was repaired after all, the consent is not kept for later.
+fresh
+touch "$S/accept-loss"
+lokt_start
+within "a token after a needless consent" "$last" $((last + 100)) "$(token)"
+lokt_stop
+flip "$file" $((between + 30))
+log_refused "damage after a needless consent" "is damaged after entry"
+
+# ---- Each request that is synced counts ----
+for request in 'echo 1h >"$M/freezes/x"' ': >"$M/declared/x"' ': >"$M/files/x"; sync "$M/files/x"'; do
+	fresh
+	lokt_start
+	size=$(stat -c %s "$file")
+	eval "$request" || fail "$request"
+	lokt_kill
+	truncate -s "$size" "$file"
+	log_refused "$request" "ends after entry"
+done
+
+# ---- A copy without attributes gets its note when it is mounted ----
+fresh
+rm -r "$S" && cp -r "$T/sound" "$S" || exit 1
+lokt_start
+lokt_stop
+flip "$file" $((between + 30))
+log_refused "a plain copy" "is damaged after entry"
+
+# ---- A live mount goes on without the lines, and so does the next one ----
+fresh
+lokt_start
+for _ in {1..20}; do : >"$L/more"; done
+: >"$M/leases/late@ttl=1h"
+flip "$file" $((between + 30))
+lokt_die
+check "the damage is told" happened '.event == "corrupt-break"'
+lokt_stop
+lokt_start
+
+# ---- An emptied directory starts anew ----
+fresh
+rm -r "${S:?}"/*
+lokt_start
+lokt_stop
+lokt_start
