@@ -32,6 +32,7 @@ struct host {
 	 * `seq` of the first. */
 	void (*answer)(void *context, const struct answer *answer);
 	void (*promise)(void *context, const struct effects *fx, uint64_t seq);
+	bool (*unmounted)(void *context); /* the kernel has ended the connection; may be NULL */
 	void *context;
 	struct contents *contents; /* of the files in run/ and files/; not owned */
 	struct node_keep removed;  /* see removed.h */

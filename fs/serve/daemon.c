@@ -16,6 +16,7 @@
 #include "fs/files/plain/plain.h"
 #include "fs/files/plain/refresh.h"
 #include "fs/files/common/request.h"
+#include "session.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -55,6 +56,7 @@ static bool log_open(struct daemon *daemon, const char *state, int lock)
 
 	host->answer = request_answer;
 	host->promise = requests_promise;
+	host->unmounted = session_has_ended;
 	host->proposed = request_proposed;
 	host->notice = hold_notify;
 	host->reloaded = engine_reloaded;

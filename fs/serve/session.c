@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <linux/fuse.h>
+#include <poll.h>
 #include <string.h>
 #include <syslog.h>
 #include <unistd.h>
@@ -47,6 +48,14 @@ void session_close(struct daemon *daemon)
 		fuse_session_destroy(daemon->session);
 	daemon->session = NULL;
 	daemon->buffer = NULL;
+}
+
+bool session_has_ended(void *context)
+{
+	const struct daemon *daemon = context;
+	struct pollfd connection = {fuse_session_fd(daemon->session), POLLIN, 0};
+
+	return poll(&connection, 1, 0) > 0 && (connection.revents & POLLERR);
 }
 
 size_t session_read(struct daemon *daemon)

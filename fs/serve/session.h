@@ -17,6 +17,9 @@ void session_init(void *userdata, struct fuse_conn_info *conn);
 bool session_open(struct daemon *daemon, int fuse);
 void session_close(struct daemon *daemon);
 
+/* Returns true if the kernel has ended the connection, as after an unmount. `context` is a struct daemon. */
+bool session_has_ended(void *context);
+
 /* Reads a request into session_buffer(); its length, 0 when there is none: the session may have ended. */
 size_t session_read(struct daemon *daemon);
 void *session_buffer(struct daemon *daemon);

@@ -4,12 +4,15 @@
  * CLOCK_BOOTTIME are off, what listing a directory fails with, 1 if freeing a deleted file of the log
  * hangs, the inode of a file with an unreadable block of 4 KiB, and that block's number in the file.
  * Those at the end may be left out, and whoever has no such file is left alone.
- * CLOCK_MONOTONIC stands still while the file $LOKT_STILL exists. */
+ * CLOCK_MONOTONIC stands still while the file $LOKT_STILL exists. While the file $LOKT_LATE exists, a
+ * process stops itself when poll(2) has told it of a change of the mounts. */
 #include <dirent.h>
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/magic.h>
+#include <poll.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdlib.h>
@@ -187,4 +190,16 @@ int clock_gettime(clockid_t clock, struct timespec *time)
 	else if (clock == CLOCK_BOOTTIME)
 		time->tv_sec += fault(FAULT_BOOT);
 	return rc;
+}
+
+int poll(struct pollfd *fds, nfds_t count, int timeout)
+{
+	const struct timespec limit = {timeout / 1000, timeout % 1000 * 1000000L};
+	const int ready = ppoll(fds, count, timeout < 0 ? NULL : &limit, NULL);
+	const char *late = getenv("LOKT_LATE");
+
+	for (nfds_t i = 0; late && ready > 0 && i < count; i++)
+		if ((fds[i].revents & POLLPRI) && access(late, F_OK) == 0)
+			raise(SIGSTOP);
+	return ready;
 }
