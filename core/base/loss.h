@@ -53,7 +53,8 @@ static inline const char *loss_advice(enum loss loss)
 	if (loss == LOSS_REPLACED)
 		return "check that state= names the directory of this mount";
 	return "check that its disk is mounted, and that it outlasts reboots and containers; "
-	       "to go back to an absent disk, run lokt unmount, mount the disk, and run lokt mount";
+	       "to go back to an absent disk, run lokt unmount, mount the disk, "
+	       "and run lokt mount with that state=, and with --boot if you use it";
 }
 
 /* Parses "WORD:TOKEN", the target of the link LOSS_NOTE. Returns how the audit log was lost, and sets `*token` to the

@@ -147,12 +147,32 @@ static bool is_left(
 	const bool recalls = facts->choice == STATE_BY_SEARCH && !facts->cluster;
 	const char *cluster = recalls ? facts->latest.cluster : facts->cluster;
 
-	/* The same directory is another service only if it was emptied, and a cluster's host now serves alone. A search
-	 * does not warn of that, because the daemon will when it starts. If a single host's directory was emptied,
-	 * choice_loss() detects that. */
 	if (both_are(state, last->path))
-		return last->empty && last->cluster && !cluster && facts->choice != STATE_BY_SEARCH;
+		return false;
 	return facts->choice != STATE_BY_USER && !both_are(cluster, last->cluster);
+}
+
+/* Returns true if the noted directory was a cluster's host, and no longer is. */
+static bool host_is_gone(const struct former_state *noted)
+{
+	return noted->cluster && noted->host == 0 && !noted->foreign;
+}
+
+/* Returns true if the mount must not start, because it would grant locks that the noted service may still have. */
+static bool is_refused(const struct choice_facts *facts)
+{
+	const struct former_state *noted = &facts->noted;
+
+	if (!noted->path || facts->covered)
+		return false;
+	if (facts->choice != STATE_BY_SEARCH)
+		return host_is_gone(noted) && !facts->cluster &&
+			both_are(facts->state, noted->path);
+	if (!noted->cluster)
+		return noted->chosen && (noted->empty || noted->replaced);
+	/* A host loses nothing if it joins again, with cluster= or with the saved options of another directory. */
+	return host_is_gone(noted) && !facts->cluster &&
+		!(facts->latest.host && both_are(facts->latest.cluster, noted->cluster));
 }
 
 /* A note may be outdated, so the noted directory wins only if the latest one is surely a copy. In doubt, the verdict
@@ -164,7 +184,9 @@ struct choice_verdict choice_judge(const struct choice_facts *facts)
 
 	if (facts->choice == STATE_BY_SEARCH)
 		verdict.state = latest_is_copy(facts) ? facts->noted.path : facts->latest.path;
-	if (last->path && !facts->covered && is_left(facts, last, verdict.state))
+	verdict.refused = is_refused(facts);
+	if (verdict.refused ||
+		(last->path && !facts->covered && is_left(facts, last, verdict.state)))
 		verdict.left = last;
 	return verdict;
 }

@@ -16,10 +16,12 @@ enum state_choice {
 struct former_state {
 	const char *path;    /* NULL if there is none; equal paths mean the same directory */
 	const char *cluster; /* the cluster's name, or NULL for a single host */
-	uint64_t host;       /* the host's id in that cluster */
+	uint64_t host;       /* the host's id in that cluster; 0 if the directory has none */
 	uint64_t joined; /* the number of the cluster's batches before this directory's last join */
 	bool empty;      /* it is missing, or has no log */
 	bool foreign;    /* it is another user's, or has served another mount point since */
+	bool chosen;     /* it lies outside the default directories */
+	bool replaced; /* it has an older log, or another one, than a single host has left there */
 };
 
 struct choice_facts {
@@ -39,6 +41,7 @@ struct choice_verdict {
 	const char *state; /* the directory to serve */
 	/* The service that the mount leaves without having been asked to, or NULL. It points into the input. */
 	const struct former_state *left;
+	bool refused; /* the mount must not start, because the state of `left` is absent */
 };
 
 /* What a mount without state= does with the result of its search. */
@@ -67,7 +70,7 @@ bool choice_noted(const struct point_notes *notes, struct named_state *noted);
 /* Returns true if the noted directory `path` should be inspected, and so take part in the verdict. */
 bool choice_heeds_note(const struct choice_facts *facts, const char *path);
 
-/* Returns the verdict for a mount that is about to start. It never refuses. */
+/* Returns the verdict for a mount that is about to start. */
 struct choice_verdict choice_judge(const struct choice_facts *facts);
 
 /* Returns true if serving state_dir_scan::own would abandon `found`, which has served the mount point on this machine since. */

@@ -133,17 +133,41 @@ void choice_message_service_left(const struct options *options, struct choice_ve
 	word_quote(words[0], options->mountpoint);
 	word_quote(words[1], left->path);
 	way_back_write(options, left, steps);
-	if (strcmp(left->path, verdict.state) == 0)
-		message(LOG_WARNING,
-			"%s" WAS_SERVED
-			"from %s as a host of a cluster, %s; this host now serves ALONE; %s",
-			words[0], words[1], why, steps);
-	else
-		message(LOG_WARNING,
-			"%s" WAS_SERVED "from %s%s, %s" NOW_USES
-			"%s, and may lack the earlier locks and tokens; %s",
-			words[0], words[1], left->cluster ? " as a host of a cluster" : "", why,
-			word_quote(words[2], verdict.state), steps);
+	message(LOG_WARNING,
+		"%s" WAS_SERVED "from %s%s, %s" NOW_USES
+		"%s, and may lack the earlier locks and tokens; %s",
+		words[0], words[1], left->cluster ? " as a host of a cluster" : "", why,
+		word_quote(words[2], verdict.state), steps);
+}
+
+void choice_message_absent(const struct options *options, const struct former_state *left)
+{
+	static char words[3][WORD_QUOTED];
+	const char *point = word_quote(words[0], options->mountpoint),
+		   *state = word_quote(words[1], left->path);
+	struct text afresh = {0};
+
+	if (left->cluster) {
+		message(LOG_ERR,
+			"cannot mount at %s: it was a host of the cluster %s, and that host's state is gone from %s; "
+			"alone it would grant locks that other hosts hold. If the state is on a disk, mount that disk first. "
+			"Otherwise give cluster= and etcd= to join again, or a new directory as state= to leave the cluster",
+			point, left->cluster, state);
+		return;
+	}
+	text_put(&afresh, "state=");
+	text_put(&afresh, left->path);
+	notes_spell_options(options, &afresh);
+	text_add(&afresh, "", 1);
+	message(LOG_ERR,
+		"cannot mount at %s: its state directory %s %s, so locks that are still leased could be granted again; "
+		"if it is on a disk, mount that disk first, and if you have moved it, give its new place as state=. "
+		"To start without the earlier locks: lokt mount %s -o %s",
+		point, state,
+		left->empty ? "is missing or empty"
+			    : "has another log than the last mount left there",
+		point, word_quote(words[2], afresh.failed ? "state=DIR" : afresh.data));
+	text_finish(&afresh);
 }
 
 void choice_message_machine_unsure(

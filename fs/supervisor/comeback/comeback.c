@@ -57,8 +57,26 @@ static void noted_hear(struct choice_input *input, const struct options *options
 		input->facts.noted = state_dir_scan_former(noted, options->mountpoint);
 }
 
-/* Writes the directory to serve into `state`, and warns if the mount leaves its earlier service. `latest` may be NULL. */
-static void service_judge(const struct options *options, enum state_choice choice,
+/* Returns true if the single host's directory `path` has an older log than the mount has left there, or another one. */
+static bool log_is_replaced(const struct options *options, const char *path)
+{
+	int dir = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	struct point_notes notes;
+	const struct progress *noted;
+	struct log_look look;
+
+	notes_read(options->mountpoint, path, &notes);
+	const bool replaced = dir >= 0 && choice_expects_log(&notes, &noted) &&
+		state_dir_scan_log(dir, path, noted, &look) &&
+		choice_loss(&look, noted, false, options->restored) != LOSS_NONE;
+
+	file_close(&dir);
+	return replaced;
+}
+
+/* Writes the directory to serve into `state`, and warns if the mount leaves its earlier service. `latest` may be NULL. Returns
+ * false, after a message, if the mount must not start. */
+static bool service_judge(const struct options *options, enum state_choice choice,
 	const struct named_state *latest, char state[PATH_MAX])
 {
 	struct choice_input input = {.facts = {.choice = choice,
@@ -72,15 +90,20 @@ static void service_judge(const struct options *options, enum state_choice choic
 		input.facts.latest = state_dir_scan_former(&input.latest, options->mountpoint);
 	}
 	noted_hear(&input, options);
+	if (choice == STATE_BY_SEARCH && input.facts.noted.chosen)
+		input.facts.noted.replaced = log_is_replaced(options, input.noted.path);
 	const struct choice_verdict verdict = choice_judge(&input.facts);
 
 	snprintf(state, PATH_MAX, "%s", verdict.state);
-	if (!verdict.left)
-		return;
+	if (verdict.refused)
+		choice_message_absent(options, verdict.left);
+	if (verdict.refused || !verdict.left)
+		return !verdict.refused;
 	snprintf(left.state.path, sizeof(left.state.path), "%s", verdict.left->path);
 	if (!verdict.left->empty && !verdict.left->cluster)
 		state_dir_scan_remaining(&left);
 	choice_message_service_left(options, verdict, &left);
+	return true;
 }
 
 /* Finds the directory for a mount without state=. Returns false, after a message, if the user has to choose. */
@@ -92,16 +115,18 @@ static bool state_search(const struct options *options, char state[PATH_MAX])
 	state_dir_scan_read(options, &scan);
 	const struct candidate_dir *last = choice_latest(&scan);
 	const enum search_outcome outcome = choice_of_search(last);
+	bool found = outcome != SEARCH_ASK;
 
 	place_of_new_state(options, last != NULL, fresh.path);
 	if (outcome == SEARCH_JUDGE)
-		service_judge(options, STATE_BY_SEARCH, last ? &last->state : &fresh, state);
+		found = service_judge(
+			options, STATE_BY_SEARCH, last ? &last->state : &fresh, state);
 	else if (outcome == SEARCH_NEW)
 		strcpy(state, fresh.path);
 	else
 		choice_message_machine_unsure(options, last, fresh.path);
 	state_dir_scan_finish(&scan);
-	return outcome != SEARCH_ASK;
+	return found;
 }
 
 int comeback_options_print(const struct options *options)
@@ -122,9 +147,10 @@ int comeback_options_print(const struct options *options)
 	return recalled ? EXIT_SUCCESS : COMEBACK_NO_OPTIONS;
 }
 
-/* Warns if a mount with state= leaves its earlier service, but never refuses the mount. Searches for other directories
- * only if the systemd unit has started loktfs, because the unit's state= may have changed unnoticed. */
-static void given_check(const struct options *options)
+/* Warns if a mount with state= leaves its earlier service. Returns false, after a message, if a cluster's host would serve alone.
+ * Searches for other directories only if the systemd unit has started loktfs, because the unit's state= may have changed
+ * unnoticed. */
+static bool given_check(const struct options *options)
 {
 	const enum state_choice choice =
 		place_own_unit(options->mountpoint) ? STATE_BY_UNIT : STATE_BY_USER;
@@ -134,10 +160,11 @@ static void given_check(const struct options *options)
 	if (choice == STATE_BY_UNIT)
 		state_dir_scan_read(options, &scan);
 	const struct candidate_dir *last = choice_latest(&scan);
-
-	service_judge(options, choice,
+	const bool allowed = service_judge(options, choice,
 		last && choice_of_search(last) == SEARCH_JUDGE ? &last->state : NULL, state);
+
 	state_dir_scan_finish(&scan);
+	return allowed;
 }
 
 /* Checks a mount without state=. Returns false, after a message, if it would abandon a directory that may still have
@@ -236,9 +263,7 @@ bool comeback_claim(struct comeback *comeback, int *lock)
 	char point[PATH_MAX];
 
 	*lock = -1;
-	if (options->state_given)
-		given_check(options);
-	else if (!default_check(options))
+	if (!(options->state_given ? given_check(options) : default_check(options)))
 		return false;
 	place_of_point(options->mountpoint, point);
 	if ((*lock = directory_claim(options->state, point)) < 0)

@@ -65,6 +65,18 @@ bool place_is_volatile(const struct options *options, int below)
 		stat(options->state, &directory) == 0 && point.st_dev != directory.st_dev;
 }
 
+bool place_is_chosen(const char *state)
+{
+	char *own = directory_default(), path[PATH_MAX + 1];
+
+	snprintf(path, sizeof(path), "%s/", state);
+	const bool is_default = path_is_below(path, DIRECTORY_OF_ROOT) ||
+		strstr(path, DIRECTORY_IN_HOME "/") || (own && path_is_below(path, own));
+
+	free(own);
+	return !is_default;
+}
+
 void place_name(char name[PLACE_NAME], const char *prefix, const char *path)
 {
 	uint64_t hash = 0xcbf29ce484222325; /* FNV-1a */

@@ -34,6 +34,9 @@ bool place_of_point(const char *mountpoint, char path[PATH_MAX]);
  * tmpfs, in ~/.local/mnt, and on a network file system. */
 bool place_is_volatile(const struct options *options, int below);
 
+/* Returns true if the state directory `state` lies outside every default directory, so that somebody has chosen it. */
+bool place_is_chosen(const char *state);
+
 /* Writes a file name that consists of `prefix` and a hash of `path`, for use in the default state directory. */
 void place_name(char name[PLACE_NAME], const char *prefix, const char *path);
 

@@ -134,7 +134,7 @@ void state_dir_scan_remaining(struct candidate_dir *found)
 
 struct former_state state_dir_scan_former(struct named_state *state, const char *mountpoint)
 {
-	struct former_state former = {.path = state->path};
+	struct former_state former = {.path = state->path, .chosen = place_is_chosen(state->path)};
 	int dir = open(state->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	const bool closed = dir < 0 && errno == EACCES;
 	struct member member;

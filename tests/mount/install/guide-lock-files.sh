@@ -19,11 +19,11 @@ chattr +i /mnt && chattr -i /mnt || skip "this kernel's tmpfs has no immutable f
 trap 'umount -l /mnt/lokt 2>/dev/null' EXIT
 mkdir -m 777 marks
 
-# taught TEXT: runs the guide's block with this text, through $actor.
+# taught TEXT: runs the guide's block with this text, through $actor. Its output is in `said`.
 taught() {
 	local line
 	line=$("$MANUAL" block README "$1") || fail "the guide has no block with $1"
-	check "$line" "$actor" env HOME="$T/home" bash -ec "$line"
+	"$actor" env HOME="$T/home" bash -ec "$line" >said 2>&1 || fail "$line: $(<said)"
 }
 
 # rival DIRECTORY: tries the lock as filelock does.
@@ -63,8 +63,8 @@ protects() {
 	check "a stray directory" rival /mnt/lokt/run
 	"$actor" lokt mount /mnt/lokt >said 2>&1
 	told "jobs may have overlapped"
-	refute "the guide's mv in a running mount" "$actor" mv -T /mnt/lokt/run /mnt/lokt/stray 2>said
-	taught 'mv -T /mnt/lokt/run' >said 2>&1
+	refute "the guide's mv in a running mount" "$actor" mv -T /mnt/lokt/run /mnt/lokt/stray
+	taught 'mv -T /mnt/lokt/run'
 	refute "the mount still warns" grep 'hides\|cannot' said
 	restart /mnt/lokt/run
 	same "overlaps after the clearing" "" "$overlaps"

@@ -22,7 +22,7 @@ install -D "$LOKT" prefix/bin/lokt && install -D "$LOKTFS" prefix/sbin/loktfs &&
 stopped '/mnt/a b'
 mkdir /mnt/host
 check "a host" prefix/sbin/loktfs -o "state=$T/elsewhere,cluster=test,$ETCD_OPTIONS" /mnt/host
-check "the removal" "$lib_tree/tools/install" --remove --prefix "$T/prefix" >said
+check "the removal" "$lib_tree/tools/install" --remove --prefix "$T/prefix"
 same "what stays in the mount points" "" "$(find /mnt -mindepth 2)"
 rmdir /mnt/host
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # suites: checked
-# Without systemd, lokt mount returns to the state directory that served last, or warns and names the way back.
+# Without systemd, lokt mount returns to the state directory that served last.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/home-lib.sh" || exit 1
 need chattr
@@ -59,23 +59,6 @@ kill -INT -- -$!
 wait_until 10 test ! -e cancelled || fail "the start leaves its state directory"
 refute "the daemon has waited for etcd's answer" grep etcd said
 returns
-
-# ---- an absent disk ----
-point=/mnt/disk
-mkdir disk away
-code 0 mount $point
-code 0 unmount $point
-mount -t tmpfs disk disk
-leased -o "state=$T/disk/s,lease_ttl=7m"
-mount --move disk away
-code 0 mount $point
-told "$point was served from $T/disk/s, but that directory is missing or empty"
-back=$(sed -n 's/.*to go back, run lokt \([^,]*\), mount the missing disk, .*: lokt \(mount .*\)/code 0 \1; mount --move away disk; code 0 \2/p' said)
-eval "${back:?}"
-code 0 exists --mount $point deploy
-code 0 lock --mount $point other --json
-told '"ttl_ms":420000'
-code 0 unmount $point
 
 # ---- an immutable mount point ----
 point=/mnt/protected

@@ -13,9 +13,9 @@ protected() {
 	local name
 	refute "$1, it is mounted" mountpoint -q $point
 	for name in locks leases freezes declared jobs run files; do
-		refute "$1, mkdir -p makes $name" mkdir -p $point/$name/x 2>/dev/null
+		refute "$1, mkdir -p makes $name" mkdir -p $point/$name/x
 	done
-	refute "$1, a renewal succeeds" sh -c "echo db 10m >$point/renew" 2>/dev/null
+	refute "$1, a renewal succeeds" sh -c "echo db 10m >$point/renew"
 }
 
 # daemon_pids: prints the server and the supervisor.
@@ -65,7 +65,7 @@ protected "after a user's fusermount3 -u"
 for _ in with without; do
 	wait_until 10 flock -n "$T/home/.local/state/lokt/mnt-lokt/lock" true || fail "the daemon stays"
 	code 1 mount
-	check "the advice" bash -ec "$(sed -n 's/.*try again: //p' said | sed 's/sudo //g')" 2>/dev/null
+	check "the advice" bash -ec "$(sed -n 's/.*try again: //p' said | sed 's/sudo //g')"
 	refute "the mount point stays" test -e $point
 	install -d -o "$user" $point
 	at_home 0 lokt mount $point

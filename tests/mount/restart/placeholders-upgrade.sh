@@ -14,4 +14,4 @@ check "links that the release may have left" unshare -m sh -c "umount -l $M && f
 check "the upgrade" "$NEW/loktfs" --upgrade $M
 wait_until 10 served_by "$NEW" || fail "the release still runs"
 code 0 unmount --force $M
-refute "mkdir -p makes run/" mkdir -p $M/run 2>/dev/null
+refute "mkdir -p makes run/" mkdir -p $M/run

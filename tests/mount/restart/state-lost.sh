@@ -100,6 +100,9 @@ if python3 -c 'import os, sys; os.setxattr("old", "user.lokt.state", sys.argv[1]
 	lokt_forget
 	python3 -c 'import os, sys; os.setxattr("old", "user.lokt.state", sys.argv[1].encode())' "prod:$S"
 	rm -r "$S"
+	! "$LOKTFS" -o "state=$S" "$M" 2>said || fail "a cluster's host starts alone"
+	told "a host of the cluster prod"
+	rmdir "$M" && mkdir "$M" || fail "cannot make the mount point anew"
 	quiet "after a cluster"
 	ends stop
 fi

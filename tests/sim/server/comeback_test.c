@@ -1,4 +1,4 @@
-/* Stories of a mount that starts again: which state directory it serves, and whether it warns. */
+/* Stories of a mount that starts again: which state directory it serves, and whether it warns or refuses. */
 #include <stdio.h>
 
 #include "fs/supervisor/comeback/choice.h"
@@ -13,11 +13,13 @@
 #define SINGLE .cluster = NULL
 #define HOST(id, batches) .cluster = "prod", .host = (id), .joined = (batches)
 #define GONE .empty = true
+#define CHOSEN .chosen = true
+#define REFUSES "(refuses)"
 
 static const struct {
 	const char *name;
 	struct choice_facts facts;
-	const char *serves, *left; /* `left` is "" if there is no warning */
+	const char *serves, *left; /* `left` is "" if there is neither a warning nor a refusal */
 } stories[] = {
 	{"a first mount", {SEARCH, LATEST("new", GONE)}, "new", ""},
 	{"a restart", {SEARCH, NOTED("a", SINGLE), LATEST("a", SINGLE)}, "a", ""},
@@ -38,33 +40,52 @@ static const struct {
 	{"the default directory, which wrote no note",
 		{SEARCH, NOTED("a", SINGLE), LATEST(DEFAULT, SINGLE)}, DEFAULT, "a"},
 	{"an absent disk, and an earlier directory",
-		{SEARCH, NOTED("disk", GONE), LATEST("a", SINGLE)}, "a", "disk"},
-	{"an absent disk, and a copy", {SEARCH, NOTED("disk", GONE), LATEST("a.bak", SINGLE)},
-		"a.bak", "disk"},
-	{"an absent disk, and nothing else", {SEARCH, NOTED("disk", GONE), LATEST("new", GONE)},
-		"new", "disk"},
+		{SEARCH, NOTED("disk", CHOSEN, GONE), LATEST("a", SINGLE)}, REFUSES, "disk"},
+	{"an absent disk, and nothing else",
+		{SEARCH, NOTED("disk", CHOSEN, GONE), LATEST("new", GONE)}, REFUSES, "disk"},
 	{"an absent disk, and an earlier cluster",
-		{SEARCH, NOTED("disk", GONE), LATEST("a", HOST(1, 7))}, "a", "disk"},
-	{"a trial that was removed before a cluster's host began",
-		{SEARCH, NOTED("trial", GONE), LATEST("a", HOST(1, 7))}, "a", "trial"},
+		{SEARCH, NOTED("disk", CHOSEN, GONE), LATEST("a", HOST(1, 7))}, REFUSES, "disk"},
+	{"an absent disk, and a first join",
+		{SEARCH, .cluster = "prod", NOTED("disk", CHOSEN, GONE), LATEST("disk", GONE)},
+		REFUSES, "disk"},
+	{"an old copy under an absent disk",
+		{SEARCH, NOTED("disk", CHOSEN, .replaced = true), LATEST("disk", SINGLE)}, REFUSES,
+		"disk"},
+	{"a disk that is there", {SEARCH, NOTED("disk", CHOSEN), LATEST("disk", SINGLE)}, "disk",
+		""},
+	{"a wiped default directory", {SEARCH, NOTED("a", GONE), LATEST("a", GONE)}, "a", ""},
+	{"a wiped default directory, and a copy",
+		{SEARCH, NOTED("a", GONE), LATEST("a.bak", SINGLE)}, "a.bak", "a"},
 	{"a host's absent disk, and a single host",
-		{SEARCH, NOTED("disk", GONE, HOST(0, 0)), LATEST("a", SINGLE)}, "a", "disk"},
+		{SEARCH, NOTED("disk", GONE, HOST(0, 0)), LATEST("a", SINGLE)}, REFUSES, "disk"},
 	{"a host's absent disk, and the same cluster",
 		{SEARCH, NOTED("disk", GONE, HOST(0, 0)), LATEST("a", HOST(1, 7))}, "a", ""},
-	{"a host's absent disk, which the daemon reports",
-		{SEARCH, NOTED("disk", GONE, HOST(0, 0)), LATEST("disk", GONE, HOST(0, 0))}, "disk",
+	{"a host's wiped default directory",
+		{SEARCH, NOTED("a", GONE, HOST(0, 0)), LATEST("a", GONE, HOST(0, 0))}, REFUSES,
+		"a"},
+	{"a single host's old log under a host's absent disk",
+		{SEARCH, NOTED("disk", CHOSEN, HOST(0, 0)), LATEST("disk", HOST(0, 0))}, REFUSES,
+		"disk"},
+	{"a host that is told its cluster again",
+		{SEARCH, .cluster = "prod", NOTED("disk", CHOSEN, GONE, HOST(0, 0)),
+			LATEST("disk", GONE, HOST(0, 0))},
+		"disk", ""},
+	{"a dead mount that hides the notes of an absent disk",
+		{SEARCH, NOTED("disk", CHOSEN, GONE), LATEST("a", SINGLE), .covered = true}, "a",
 		""},
 	{"a dead mount that hides the newer note",
 		{SEARCH, NOTED(DEFAULT, .foreign = true), LATEST("a", SINGLE), .covered = true},
 		"a", ""},
 
 	{"state= names another directory", {USER("b"), NOTED("a", HOST(1, 7))}, "b", ""},
-	{"a host comes back alone", {USER("disk"), NOTED("disk", GONE, HOST(0, 0))}, "disk",
+	{"a host comes back alone", {USER("disk"), NOTED("disk", GONE, HOST(0, 0))}, REFUSES,
 		"disk"},
+	{"a host leaves with another directory", {USER("b"), NOTED("disk", GONE, HOST(0, 0))}, "b",
+		""},
 	{"a host joins anew", {USER("disk"), .cluster = "prod", NOTED("disk", GONE, HOST(0, 0))},
 		"disk", ""},
-	{"a single host's loss, which has its own warning", {USER("disk"), NOTED("disk", GONE)},
-		"disk", ""},
+	{"a single host's loss, which has its own warning",
+		{USER("disk"), NOTED("disk", CHOSEN, GONE)}, "disk", ""},
 
 	{"the unit's first start", {UNIT("u")}, "u", ""},
 	{"the unit restarts", {UNIT("u"), NOTED("u", SINGLE), LATEST("u", SINGLE)}, "u", ""},
@@ -73,6 +94,9 @@ static const struct {
 	{"the same without notes", {UNIT("u"), LATEST("a", SINGLE)}, "u", "a"},
 	{"the unit has lost its cluster and its disk",
 		{UNIT("u"), NOTED("disk", GONE, HOST(0, 0)), LATEST("u", SINGLE)}, "u", "disk"},
+	{"the unit has lost its cluster and its state",
+		{UNIT("u"), NOTED("u", GONE, HOST(0, 0)), LATEST("u", GONE, HOST(0, 0))}, REFUSES,
+		"u"},
 	{"the unit stays in its cluster",
 		{UNIT("u"), .cluster = "prod", NOTED("a", HOST(1, 7)), LATEST("a", HOST(1, 7))},
 		"u", ""},
@@ -91,7 +115,7 @@ static void each_story_gets_its_verdict(void)
 		const struct choice_verdict verdict = choice_judge(&stories[i].facts);
 
 		fprintf(stderr, "%s\n", stories[i].name);
-		CHECK_STRING(verdict.state, stories[i].serves);
+		CHECK_STRING(verdict.refused ? REFUSES : verdict.state, stories[i].serves);
 		CHECK_STRING(verdict.left ? verdict.left->path : "", stories[i].left);
 	}
 }

@@ -88,6 +88,13 @@ bool options_have(const char *list, const char *word, size_t len)
 	return false;
 }
 
+const char *options_state(const char *options)
+{
+	const char *state = options + strlen("state=");
+
+	return str("%.*s", (int)strcspn(state, ","), state);
+}
+
 /* Runs `loktfs --options` to get the options for a mount at `point`, and returns its exit code. `state` and `more` are
  * each passed with -o; `more` may be NULL. */
 static int options_ask(
@@ -102,6 +109,11 @@ static int code_of(int asked)
 	return asked == NOT_NOTED                         ? CODE_OK
 		: asked == CODE_OK || asked == CODE_USAGE ? asked
 							  : CODE_ERROR;
+}
+
+int launch_recall(struct launch *launch)
+{
+	return code_of(options_ask(launch->options, launch->point, "", NULL));
 }
 
 /* Writes to launch::unnamed the options of the running mount that `wanted` lacks, but for those that Lokt adds by itself. */
@@ -172,11 +184,7 @@ static void defaults_add(struct launch *launch)
  * "", the directory only has to exist. */
 static bool state_has(const char *options, const char *name)
 {
-	const char *state = options + strlen("state=");
-	char path[PATH_MAX];
-
-	snprintf(path, sizeof(path), "%.*s/%s", (int)strcspn(state, ","), state, name);
-	return access(path, F_OK) == 0;
+	return access(str("%s/%s", options_state(options), name), F_OK) == 0;
 }
 
 static bool folder_has_files(const char *path)

@@ -47,10 +47,17 @@ pid_t launch_server(const struct launch *launch);
  * another exit code after a message. */
 int launch_prepare(struct launch *launch);
 
+/* Sets launch::options to those of the previous mount, and changes nothing else. Returns CODE_OK, or another exit code after a
+ * message, as when the state directory of that mount is absent. */
+int launch_recall(struct launch *launch);
+
 /* Runs loktfs with launch::options. Returns CODE_OK, or CODE_ERROR if loktfs fails. */
 int launch_run(const struct launch *launch);
 
 /* Returns true if the comma-separated `list` contains the mount option `word`, which is `len` bytes long. */
 bool options_have(const char *list, const char *word, size_t len);
+
+/* Returns the state directory in `options`, which begin with "state=". The result lasts until str_release(). */
+const char *options_state(const char *options);
 
 #endif

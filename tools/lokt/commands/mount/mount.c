@@ -112,6 +112,15 @@ static int fstab_start(const struct launch *launch, const struct setup *setup)
 	return program_call(ARGV("mount", setup->word), NULL, 0, false) == 0 ? CODE_OK : CODE_ERROR;
 }
 
+/* Starts the enabled system unit with the options that it has. Those name the state directory, so the daemon would start afresh
+ * if the directory is absent. The user has not asked for that, so this checks first. */
+static int enabled_start(struct launch *launch)
+{
+	if (service_has_chosen_log(launch->point) && launch_recall(launch) != CODE_OK)
+		return CODE_ERROR;
+	return service_start(launch->point) ? CODE_OK : CODE_ERROR;
+}
+
 /* Returns true if the options include allow_other. The system unit always mounts for all users, so it cannot run a
  * private mount. */
 static bool suits_unit(const struct launch *launch)
@@ -147,12 +156,12 @@ static int mount_start(struct launch *launch, const struct setup *setup, bool na
 
 	if (setup->kind == SETUP_FSTAB)
 		return fstab_start(launch, setup);
-	if (unit &&
-		(service_is_edited(launch->point) ||
-			(setup->kind == SETUP_ENABLED && !launch->wanted)))
+	if (unit && service_is_edited(launch->point))
 		return options_refuse(launch, "its unit") == CODE_OK && service_start(launch->point)
 			? CODE_OK
 			: CODE_ERROR;
+	if (unit && setup->kind == SETUP_ENABLED && !launch->wanted)
+		return enabled_start(launch);
 	if ((code = launch_prepare(launch)) != CODE_OK)
 		return code;
 	if (!named && shuts_out(launch))

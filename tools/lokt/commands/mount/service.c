@@ -21,6 +21,7 @@
 /* This name sorts before the override.conf of `systemctl edit`, so an admin's edits take precedence. */
 #define DROP_IN "lokt-mount.conf"
 #define STOCK_END "state=%S/lokt/%i $OPTIONS %f"
+#define SPLITTERS " \t\n\"'\\" /* need a backslash where systemd splits a text into words */
 #define JOURNAL_TEXT 16384
 /* Time limits that keep a stalled journald from holding up the command. The limit for `journalctl --sync` is short,
  * since journald makes new lines readable before it syncs them. Reading gets more time, since a large journal on a cold
@@ -107,6 +108,19 @@ static void drop_in_path(char path[PATH_MAX], const char *point)
 	snprintf(path, PATH_MAX, "/etc/systemd/system/%s.d/" DROP_IN, unit);
 }
 
+bool service_has_chosen_log(const char *point)
+{
+	char path[PATH_MAX];
+
+	drop_in_path(path, point);
+	char *text = json_slurp(path);
+	const bool has =
+		text && strstr(text, DROP_IN_OPTIONS "state=") && !strstr(text, ",cluster=");
+
+	free(text);
+	return has;
+}
+
 /* Writes to `extras` the mount options that the installed unit does not pass by itself. Whitespace, quotes and
  * backslashes are escaped, because systemd splits $OPTIONS into words. */
 static void extras_find(const struct launch *launch, char extras[2 * LAUNCH_OPTIONS])
@@ -122,18 +136,34 @@ static void extras_find(const struct launch *launch, char extras[2 * LAUNCH_OPTI
 		else if (to > extras)
 			*to++ = ',';
 		for (; at < end; *to++ = *at++)
-			if (strchr(" \t\n\"'\\", *at))
+			if (strchr(SPLITTERS, *at))
 				*to++ = '\\';
 	}
 	*to = '\0';
 }
 
-static bool drop_in_write(char *path, const char *extras)
+/* Makes the unit wait for the disk of the state directory in `options`, which begin with "state=". That setting follows no symbolic
+ * links, and knows no C escapes. */
+static void disk_require(FILE *file, const char *options)
+{
+	char real[PATH_MAX];
+
+	path_resolve(real, options_state(options));
+	fputs("[Unit]\nRequiresMountsFor=", file);
+	for (const char *at = real; *at; fputc(*at++, file))
+		if (strchr(SPLITTERS "%", *at))
+			fputc(*at == '%' ? '%' : '\\', file);
+	fputc('\n', file);
+}
+
+static bool drop_in_write(char *path, const struct launch *launch, const char *extras)
 {
 	FILE *file = unit_file_create(path);
 
 	if (file)
 		fputs("# Written by lokt mount.\n", file);
+	if (file && strncmp(extras, "state=", strlen("state=")) == 0)
+		disk_require(file, launch->options);
 	if (file && *extras) {
 		fputs("[Service]\n" DROP_IN_OPTIONS, file);
 		unit_file_quote(file, extras, false);
@@ -167,7 +197,7 @@ static bool options_try(const struct launch *launch, const struct unit_attempt *
 
 	ctrl_c_defer();
 	const bool loaded = !changes ||
-		(drop_in_write(path, extras) &&
+		(drop_in_write(path, launch, extras) &&
 			ctrl_c_systemctl(false, "daemon-reload", NULL, false));
 	const bool done = loaded && ctrl_c_level() == INTERRUPT_NONE && act(attempt);
 

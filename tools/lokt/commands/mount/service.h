@@ -15,6 +15,9 @@ bool service_is_possible(const char *point);
  * the unit. Also returns true if systemctl fails. It reloads systemd's units first. */
 bool service_is_edited(const char *point);
 
+/* Returns true if `lokt mount` has set up the unit as a single host with a state directory other than the unit's own. */
+bool service_has_chosen_log(const char *point);
+
 /* Runs `systemctl VERB` on the unit of the mount at `point`. Returns false if systemctl fails; its messages are shown. */
 bool service_do(const char *verb, const char *point);
 
