@@ -43,7 +43,7 @@ lokt_sources = files(
   'commands/jobs/rows.c', 'commands/jobs/sample.c', 'commands/jobs/trouble.c', 'commands/jobs/words.c',
   'commands/jobs/page/cards.c', 'commands/jobs/page/chart.c', 'commands/jobs/page/lanes.c', 'commands/jobs/page/markup.c',
   'commands/jobs/page/page.c', 'commands/jobs/page/ticks.c',
-  'commands/mount/ctrl_c.c', 'commands/mount/dropped_options.c',
+  'commands/mount/at_boot.c', 'commands/mount/ctrl_c.c', 'commands/mount/dropped_options.c',
   'commands/mount/launch.c', 'commands/mount/mount.c', 'commands/mount/operand.c',
   'commands/mount/own_systemd.c', 'commands/mount/own_unit.c', 'commands/mount/service.c', 'commands/mount/unit_file.c',
   'commands/mount/unit_progress.c', 'commands/mount/unmount.c',

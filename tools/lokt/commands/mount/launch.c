@@ -234,7 +234,7 @@ static bool novelty_check(const struct launch *launch, const char *had)
 static bool unit_adds_bg(const struct launch *launch)
 {
 	if (service_is_possible(launch->point))
-		return options_have(launch->options, "allow_other", strlen("allow_other"));
+		return service_suits(launch);
 	return strstr(launch->options, ",cluster=") && own_systemd_is_usable();
 }
 

@@ -19,6 +19,7 @@
 #include "client/setup/own_point.h"
 #include "client/setup/remount.h"
 #include "client/setup/setup.h"
+#include "at_boot.h"
 #include "launch.h"
 #include "operand.h"
 #include "own_systemd.h"
@@ -121,13 +122,6 @@ static int enabled_start(struct launch *launch)
 	return service_start(launch->point) ? CODE_OK : CODE_ERROR;
 }
 
-/* Returns true if the options include allow_other. The system unit always mounts for all users, so it cannot run a
- * private mount. */
-static bool suits_unit(const struct launch *launch)
-{
-	return options_have(launch->options, "allow_other", strlen("allow_other"));
-}
-
 /* Returns true, after a message, if root is about to mount another user's state directory without allow_other, which
  * would shut that user out. */
 static bool shuts_out(const struct launch *launch)
@@ -135,7 +129,7 @@ static bool shuts_out(const struct launch *launch)
 	char word[WORD_QUOTED];
 	struct stat lock;
 
-	if (geteuid() != 0 || suits_unit(launch) || !setup_lock_stat(launch->options, &lock) ||
+	if (geteuid() != 0 || service_suits(launch) || !setup_lock_stat(launch->options, &lock) ||
 		lock.st_uid == 0)
 		return false;
 	word_quote(word, launch->point);
@@ -166,50 +160,9 @@ static int mount_start(struct launch *launch, const struct setup *setup, bool na
 		return code;
 	if (!named && shuts_out(launch))
 		return CODE_ERROR;
-	if (!unit || !suits_unit(launch))
+	if (!unit || !service_suits(launch))
 		return own_unit_launch(launch, launch->boot);
 	return service_launch(launch) ? CODE_OK : CODE_ERROR;
-}
-
-/* Implements --boot: arranges for a running mount to start again after a reboot. Returns false after a message. */
-static bool boot_add(struct launch *launch)
-{
-	char word[WORD_QUOTED];
-	struct setup setup;
-
-	setup_find(&setup, launch->point);
-	if (setup.kind == SETUP_FSTAB && setup.needs_root) {
-		if (!setup.at_boot)
-			say("cannot mount at boot: the line in /etc/fstab has noauto; remove that");
-		return setup.at_boot;
-	}
-	if (geteuid() != 0 && remount_needs_root(launch->point)) {
-		say("only root can have %s mounted at boot: %s mount --boot %s", launch->point,
-			remount_words("lokt", true), word_quote(word, launch->point));
-		return false;
-	}
-	if (!service_is_possible(launch->point))
-		return own_unit_add(launch->point);
-	if (service_is_edited(launch->point))
-		return service_do("enable", launch->point);
-	/* An enabled unit keeps its options, since the running mount may be a temporary one that was started by
-	 * hand. */
-	if (setup.kind == SETUP_ENABLED) {
-		if (!service_do("is-active", launch->point))
-			say("the enabled unit does not run this mount, so after a reboot %s may have other options and locks; "
-			    "to keep the current ones, disable the unit with systemctl, and repeat this command",
-				launch->point);
-		return service_do("enable", launch->point);
-	}
-	launch->wanted = NULL;
-	if (launch_prepare(launch) != CODE_OK)
-		return false;
-	if (suits_unit(launch))
-		return service_enable(launch);
-	say("cannot mount at boot: the unit mounts for all users, but %s is private; "
-	    "unmount it, and repeat this with -o allow_other",
-		launch->point);
-	return false;
 }
 
 /* Warns that other machines have separate locks, if the user's home is on a network file system and the user's own

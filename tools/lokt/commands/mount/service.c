@@ -55,6 +55,11 @@ bool service_is_possible(const char *point)
 		strcmp(text, "LoadState=loaded") == 0;
 }
 
+bool service_suits(const struct launch *launch)
+{
+	return options_have(launch->options, "allow_other", strlen("allow_other"));
+}
+
 bool service_do(const char *verb, const char *point)
 {
 	char unit[UNIT_ROOM];

@@ -11,6 +11,9 @@
  * runs, the unit is installed, and the path suits a unit. */
 bool service_is_possible(const char *point);
 
+/* Returns true if launch::options include allow_other. The unit always mounts for all users, so it cannot run a private mount. */
+bool service_suits(const struct launch *launch);
+
 /* Returns true if an admin has set the mount options of the systemd unit for `point`, in a drop-in file or in a copy of
  * the unit. Also returns true if systemctl fails. It reloads systemd's units first. */
 bool service_is_edited(const char *point);

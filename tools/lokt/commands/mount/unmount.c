@@ -33,9 +33,9 @@
 #include "explain/obstacle.h"
 #include "explain/why/reasons.h"
 #include "explain/refusal.h"
+#include "at_boot.h"
 #include "launch.h"
 #include "own_unit.h"
-#include "service.h"
 
 #define SHOWN 10 /* the most locks, files or processes that one list shows */
 /* The most entries of run/ that are visited, folders included. Each check of a file reads the end of the log. */
@@ -179,20 +179,6 @@ static int suspects_print(const struct mount *mount)
 			printf("the mount cannot list its locks now; pid %d may hold one\n",
 				(int)walk.pid);
 	return count;
-}
-
-/* Keeps the mount from coming back: disables and stops its systemd unit, which ends the daemon, and forgets the saved
- * mount point. A line in /etc/fstab stays. Returns true if a unit was enabled and is now disabled. */
-static bool boot_remove(const char *point)
-{
-	struct setup setup;
-
-	setup_note_end(point);
-	if (setup_find(&setup, point) == SETUP_FSTAB)
-		puts("Its line in /etc/fstab stays.");
-	if (setup.kind == SETUP_ENABLED && service_is_possible(point))
-		return service_do("disable", point) && service_do("stop", point);
-	return own_unit_remove(point);
 }
 
 /* Ends the mount, and waits up to END_MS for its daemon to exit. A running server gets SIGTERM, since a mount with open
