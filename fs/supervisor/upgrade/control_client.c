@@ -182,7 +182,7 @@ int control_upgrade(const struct options *options)
 	else if (outcome.stale)
 		message(LOG_ERR,
 			"%s runs the new program with its old options: a reload cannot change "
-			"OPTIONS; use systemctl restart",
+			"OPTIONS; run lokt unmount and then lokt mount",
 			options->mountpoint);
 	return err == 0 && !*outcome.answer && !outcome.stale ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -134,8 +134,8 @@ void own_linger_advise(char *out, size_t room, const char *point)
 			word_quote(word, own_point_spell(known, point)));
 }
 
-/* If the mount starts at boot, the advised commands include --boot, because they begin with `lokt unmount`, which undoes
- * that setting. */
+/* If the mount starts at boot, the advised commands include --boot, because a second `lokt unmount` among them would
+ * forget that setting. */
 void own_point_advise(char *out, size_t room, const char *point)
 {
 	char instance[INSTANCE_MAX + 1], wanted[PATH_MAX], line[REMOUNT_TEXT];

@@ -230,6 +230,14 @@ bool setup_is_at_boot(const char *point)
 	return unit_find(&setup, WANTS INSTANCES) || (fstab_find(&setup) && setup.at_boot);
 }
 
+bool setup_is_in_fstab(const char *point)
+{
+	struct setup setup = {0};
+
+	path_resolve(setup.path, point);
+	return fstab_find(&setup);
+}
+
 bool setup_is_noted(const char *point)
 {
 	char noted[PATH_MAX];

@@ -49,6 +49,9 @@ enum setup_kind setup_find_default(struct setup *setup);
 /* Returns true if an enabled systemd unit loktfs@ or a line of /etc/fstab starts the mount at `point` at each boot. */
 bool setup_is_at_boot(const char *point);
 
+/* Returns true if /etc/fstab has a line for the mount at `point`, even one with noauto. */
+bool setup_is_in_fstab(const char *point);
+
 /* Returns true if root has started the mount at `point` with `lokt mount`, and has not unmounted it since. */
 bool setup_is_noted(const char *point);
 

@@ -2,13 +2,23 @@
 #include "at_boot.h"
 
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
+#include "base/json.h"
 #include "base/output.h"
+#include "base/str.h"
+#include "base/system.h"
+#include "client/setup/own_point.h"
 #include "client/setup/remount.h"
 #include "client/setup/setup.h"
 #include "own_unit.h"
 #include "service.h"
+#include "unit_file.h"
+
+#define NOTE "boot"    /* a file in the state directory, which has the mount point */
+#define RECALL_MS 5000 /* so that a state directory on a hanging disk does not hold up an unmount */
 
 bool boot_add(struct launch *launch)
 {
@@ -50,14 +60,80 @@ bool boot_add(struct launch *launch)
 	return false;
 }
 
-bool boot_remove(const char *point)
+enum boot_end boot_remove(const char *point)
 {
+	const bool was_at_boot = setup_is_at_boot(point);
 	struct setup setup;
 
 	setup_note_end(point);
 	if (setup_find(&setup, point) == SETUP_FSTAB)
 		puts("Its line in /etc/fstab stays.");
-	if (setup.kind == SETUP_ENABLED && service_is_possible(point))
-		return service_do("disable", point) && service_do("stop", point);
-	return own_unit_remove(point);
+	if (setup.kind != SETUP_ENABLED || !service_is_possible(point))
+		return own_unit_remove(point) ? BOOT_OWN_DISABLED : BOOT_UNCHANGED;
+	const bool stopped = service_do("disable", point) && service_do("stop", point);
+
+	if (was_at_boot && !setup_is_at_boot(point))
+		return BOOT_UNIT_DISABLED;
+	return stopped ? BOOT_STOPPED : BOOT_UNCHANGED;
+}
+
+/* Writes the path of the note in the state directory of `options`. Returns false if they name none, or another user's. */
+static bool note_locate(char path[PATH_MAX], const char *options)
+{
+	struct stat lock;
+
+	return *options && setup_lock_stat(options, &lock) && lock.st_uid == geteuid() &&
+		snprintf(path, PATH_MAX, "%s/" NOTE, options_state(options)) < PATH_MAX;
+}
+
+static bool note_write(const char *point, const char *options)
+{
+	char path[PATH_MAX], known[PATH_MAX];
+
+	if (!note_locate(path, options))
+		return false;
+	FILE *file = unit_file_create(path);
+
+	if (file)
+		fputs(own_point_spell(known, point), file);
+	return unit_file_finish(file, path);
+}
+
+bool boot_is_noted(const char *point, const char *options)
+{
+	char path[PATH_MAX], known[PATH_MAX];
+	char *text = note_locate(path, options) ? json_slurp(path) : NULL;
+	const bool noted = text && strcmp(text, own_point_spell(known, point)) == 0;
+
+	free(text);
+	return noted;
+}
+
+/* Returns true if there was a note for `point`. */
+static bool note_remove(const char *point, const char *options)
+{
+	char path[PATH_MAX];
+
+	return boot_is_noted(point, options) && note_locate(path, options) && unlink(path) == 0;
+}
+
+void boot_note_update(const char *point, enum boot_end end)
+{
+	static char options[LAUNCH_OPTIONS];
+
+	program_call_within(
+		ARGV("loktfs", "--options", point), options, sizeof(options), RECALL_MS);
+	if (end != BOOT_OWN_DISABLED && end != BOOT_UNIT_DISABLED) {
+		if (note_remove(point, options))
+			puts("The next lokt mount no longer makes it start at boot.");
+	} else if (!setup_is_in_fstab(point) && note_write(point, options)) {
+		puts("It no longer starts at boot, until lokt mount brings back the same state.");
+	} else {
+		puts("It no longer starts at boot, until you give --boot again.");
+	}
+}
+
+bool boot_note_take(const char *point)
+{
+	return note_remove(point, launch_server_state(point)) && !setup_is_in_fstab(point);
 }

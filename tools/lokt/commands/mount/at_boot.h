@@ -9,8 +9,27 @@
 /* Implements --boot: arranges for a running mount to start again after a reboot. Returns false after a message. */
 bool boot_add(struct launch *launch);
 
+/* What boot_remove() has done. */
+enum boot_end {
+	BOOT_UNCHANGED,
+	BOOT_STOPPED,       /* it has stopped the system's unit, which was not enabled */
+	BOOT_OWN_DISABLED,  /* it has removed the user's enabled unit */
+	BOOT_UNIT_DISABLED, /* it has disabled the system's unit */
+};
+
 /* Keeps the mount from coming back: disables and stops its systemd unit, which ends the daemon, and forgets the saved
- * mount point. A line in /etc/fstab stays. Returns true if a unit was enabled and is now disabled. */
-bool boot_remove(const char *point);
+ * mount point. A line in /etc/fstab stays. */
+enum boot_end boot_remove(const char *point);
+
+/* Call this once `point` is unmounted. If `end` says that a unit was disabled, it leaves a note in the state directory for the next
+ * `lokt mount`. Otherwise it removes an earlier note. It prints what that means for the next boot. */
+void boot_note_update(const char *point, enum boot_end end);
+
+/* Returns true if the state directory in `options`, which begin with "state=", has such a note for `point`. */
+bool boot_is_noted(const char *point, const char *options);
+
+/* Removes that note from the state directory of the running mount at `point`. Returns true if there was one, and the mount
+ * should get its unit back. A mount in /etc/fstab should not. */
+bool boot_note_take(const char *point);
 
 #endif

@@ -80,6 +80,13 @@ pid_t launch_server(const struct launch *launch)
 	return server_find(launch->point, state);
 }
 
+const char *launch_server_state(const char *point)
+{
+	char state[PATH_MAX + 8] = "";
+
+	return server_find(point, state) ? str("%s", state) : "";
+}
+
 bool options_have(const char *list, const char *word, size_t len)
 {
 	for (const char *at = list; *at; at += strcspn(at, ","), at += *at == ',')

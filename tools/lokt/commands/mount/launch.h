@@ -42,6 +42,9 @@ const char *launch_flags_text(const struct launch *launch);
 /* Returns the pid of the loktfs server of the running mount at launch::point, or 0 if that process is not visible. */
 pid_t launch_server(const struct launch *launch);
 
+/* Returns "state=DIR" for the running mount at `point`, or "" if its server is not visible. The result lasts until str_release(). */
+const char *launch_server_state(const char *point);
+
 /* Prepares to start loktfs: sets launch::options, unmounts a dead mount, and creates a missing mount point. If the mount
  * is running already, it only reads that mount's options, and checks that they include those of -o. Returns CODE_OK, or
  * another exit code after a message. */

@@ -161,7 +161,8 @@ static int mount_start(struct launch *launch, const struct setup *setup, bool na
 	if (!named && shuts_out(launch))
 		return CODE_ERROR;
 	if (!unit || !service_suits(launch))
-		return own_unit_launch(launch, launch->boot);
+		return own_unit_launch(
+			launch, launch->boot || boot_is_noted(launch->point, launch->options));
 	return service_launch(launch) ? CODE_OK : CODE_ERROR;
 }
 
@@ -282,6 +283,21 @@ static int mount_provide(struct launch *launch, bool named)
 	return is_refused(launch, &setup, named) ? CODE_ERROR : mount_start(launch, &setup, named);
 }
 
+/* Makes the running mount start at boot if --boot asks for that, or if `lokt unmount` has turned it off. In the second case a
+ * failure is only a warning. Returns an exit code. */
+static int boot_provide(struct launch *launch)
+{
+	const bool again = boot_note_take(launch->point);
+
+	if (!launch->boot && !again)
+		return CODE_OK;
+	if (!boot_add(launch))
+		return launch->boot ? CODE_ERROR : CODE_OK;
+	printf("It comes back after a reboot%s.\n",
+		launch->boot ? "" : ", as it did before lokt unmount");
+	return CODE_OK;
+}
+
 static int mount_run(struct launch *launch, const char *where)
 {
 	char point[PATH_MAX];
@@ -313,10 +329,7 @@ static int mount_run(struct launch *launch, const char *where)
 	if (code == CODE_OK) {
 		launch_look(launch, strcpy(point, launch->point));
 		outcome_print(launch, started);
-		if (launch->boot && !boot_add(launch))
-			code = CODE_ERROR;
-		else if (launch->boot)
-			puts("It comes back after a reboot.");
+		code = boot_provide(launch);
 	}
 	if (code == CODE_ERROR && launch->boot && (started || provided))
 		image_advise();

@@ -234,10 +234,10 @@ static void end_print(const char *point, int left, int watched)
 }
 
 /* Returns true if the mount point must stay protected after the unmount, because a lock may then still be held. `status` is NULL
- * if the mount cannot say whether it is a cluster's host. */
-static bool keeps_placeholders(const cJSON *status, bool force, bool unit_disabled)
+ * if the mount cannot say who holds its locks, as when its daemon was killed. */
+static bool keeps_placeholders(const cJSON *status, bool force, enum boot_end end)
 {
-	return force || unit_disabled || !status || json_object(status, "cluster");
+	return force || end == BOOT_UNIT_DISABLED || !status || json_object(status, "cluster");
 }
 
 static int serving_end(struct launch *launch, bool force)
@@ -263,16 +263,14 @@ static int serving_end(struct launch *launch, bool force)
 	} else {
 		const int left = locks_print(&mount, status, false);
 		const int watched = watches_count(&mount, status);
-		const bool was_at_boot = setup_is_at_boot(mount.root);
-
-		boot_remove(mount.root);
-		const bool unit_disabled = was_at_boot && !setup_is_at_boot(mount.root);
+		const enum boot_end end = boot_remove(mount.root);
 
 		code = daemon_end(launch, status, server) ? CODE_OK : CODE_ERROR;
-		if (code == CODE_OK && !keeps_placeholders(status, force, unit_disabled))
+		if (code == CODE_OK && !keeps_placeholders(status, force, end))
 			placeholders_remove(mount.root);
 		if (code == CODE_OK)
 			end_print(launch->point, left, watched);
+		boot_note_update(mount.root, end);
 	}
 	cJSON_Delete(status);
 	return code;
@@ -306,6 +304,18 @@ static int unreadable_end(struct launch *launch, uid_t owner, bool force)
 	return CODE_HELD;
 }
 
+/* Cleans up where nothing is mounted. Returns CODE_OK if it has ended a unit, and otherwise CODE_NOT_FOUND. */
+static int absent_end(const char *point)
+{
+	const enum boot_end end = boot_remove(point);
+	const bool cleared = placeholders_remove(point);
+
+	say("no lokt mount is at %s%s%s", point, end == BOOT_STOPPED ? "; its unit is stopped" : "",
+		cleared ? "; the links that protected the folder are removed" : "");
+	boot_note_update(point, end);
+	return end == BOOT_UNCHANGED ? CODE_NOT_FOUND : CODE_OK;
+}
+
 static int unmount_run(const char *where, bool force)
 {
 	static struct launch launch;
@@ -313,15 +323,8 @@ static int unmount_run(const char *where, bool force)
 	char word[WORD_QUOTED], real[PATH_MAX];
 
 	launch_look(&launch, where);
-	if (launch.state == POINT_EMPTY) {
-		const bool removed = boot_remove(launch.point);
-		const bool cleared = placeholders_remove(launch.point);
-
-		say("no lokt mount is at %s%s%s", launch.point,
-			removed ? "; it is no longer mounted at boot" : "",
-			cleared ? "; the links that protected the folder are removed" : "");
-		return removed ? CODE_OK : CODE_NOT_FOUND;
-	}
+	if (launch.state == POINT_EMPTY)
+		return output_end(absent_end(launch.point));
 	if (geteuid() != 0 && mounts_find(launch.point, &mounted) && mounted.owner != geteuid()) {
 		say("%s is another user's mount; to unmount it for all users: %s unmount%s %s",
 			launch.point, remount_words("lokt", true), force ? " --force" : "",
@@ -356,8 +359,8 @@ int unmount_main(int argc, char **argv)
 		EXAMPLE("stop the service that your commands use.", "lokt unmount"),
 		.about =
 			"Stops a lock service, disables it at boot, and lists what is still held. Leases\n"
-			"(lokt lock), freezes (lokt freeze) and files are kept for the next mount. If a\n"
-			"process holds a lock or waits for one, it stops nothing and exits with 2.\n",
+			"(lokt lock), freezes (lokt freeze), files and --boot return with the next mount.\n"
+			"If a process holds a lock or waits for one, it stops nothing and exits with 2.\n",
 		FLAGS(flags)};
 	int code;
 
