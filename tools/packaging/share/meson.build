@@ -1,10 +1,12 @@
 # Installs the documents, the completions and the units.
 data = get_option('prefix') / get_option('datadir')
 install_data('../../../LICENSE', install_dir: data / 'doc/lokt')
-# The README's pictures and links lead into the source tree, so the installed copy has none.
-configure_file(input: '../../../README.md', output: 'README.md', capture: true,
-  command: ['sed', '-E', '/^!\\[/,+1d; s/\\[([^]]*)\\]\\([^)]*\\)/\\1/g', '@INPUT@'],
-  install_dir: data / 'doc/lokt')
+# The pictures and links of these pages lead into the source tree, so the installed copies have none.
+foreach page : ['README.md', 'tools/docs/CHANGELOG.md']
+  configure_file(input: '../../..' / page, output: '@PLAINNAME@', capture: true,
+    command: ['sed', '-E', '/^!\\[/,+1d; s/\\[([^]]*)\\]\\([^)]*\\)/\\1/g', '@INPUT@'],
+    install_dir: data / 'doc/lokt')
+endforeach
 install_subdir('../../../examples', install_dir: data / 'doc/lokt')
 foreach file, where : {
     'lokt.bash': 'bash-completion/completions/lokt',
