@@ -99,7 +99,8 @@ void cluster_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		return;
 	clocks_read(cluster);
 	own_expire(cluster);
-	if (reply->result == ETCD_OK && !quota_awaits(cluster, reply))
+	/* A denied optional call has no revision. */
+	if (reply->result == ETCD_OK && reply->revision && !quota_awaits(cluster, reply))
 		cluster->revision = reply->revision;
 	pace_note(cluster, reply);
 	load_beat_receive(cluster, reply);

@@ -32,7 +32,8 @@ struct pending_call {
 	uint64_t delivered;
 	/* For a large request: transport::written once the socket had taken all of it; 0 until then. */
 	uint64_t end;
-	bool final; /* true if the call is not retried when etcd rejects its login token */
+	bool optional; /* see etcd_call::optional */
+	bool final;    /* true if the call is not retried when etcd rejects its login token */
 };
 
 /* What the present connection has revealed about the etcd server at its other end. */

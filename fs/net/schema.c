@@ -88,6 +88,12 @@ static const char *sorted_write(
 	return "/etcdserverpb.KV/Range";
 }
 
+/* Writes one side of a range of keys. etcd spells an open side as a single NUL. */
+static void bound_write(struct text *out, unsigned tag, const char *key)
+{
+	pb_put_bytes(out, tag, key, *key ? strlen(key) : 1);
+}
+
 const char *schema_call(struct text *out, const struct etcd_call *call)
 {
 	const size_t start = out->len;
@@ -109,8 +115,8 @@ const char *schema_call(struct text *out, const struct etcd_call *call)
 	case ETCD_LEAST: return sorted_write(out, call, SORT_BY_VALUE, 1);
 	case ETCD_LIST: return sorted_write(out, call, SORT_BY_CHANGED, call->limit);
 	case ETCD_KEYS:
-		pb_put_string(out, RANGE_KEY, call->key);
-		pb_put_string(out, RANGE_END, call->end);
+		bound_write(out, RANGE_KEY, call->key);
+		bound_write(out, RANGE_END, call->end);
 		pb_put_number(out, RANGE_LIMIT, call->limit);
 		pb_put_number(out, RANGE_KEYS_ONLY, true);
 		return "/etcdserverpb.KV/Range";

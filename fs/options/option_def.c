@@ -223,7 +223,7 @@ const struct option_def option_defs[] = {
 		TIME(uplink.ttl_ms, "1m"), .cluster_only = true},
 	{"etcd_quota", "etcd's --quota-backend-bytes, before version 3.6", SIZE(uplink.quota, "2G"),
 		.least = 1 << 20, .cluster_only = true},
-	{"compact", "drop etcd's old revisions; use no if it is shared",
+	{"compact", "drop etcd's old revisions, so that it does not fill up",
 		AT(uplink.keeps_history, denial_parse), .value = "BOOL", .preset = "yes"},
 
 	{.help = "\nLimits for each user; N/TOTAL also limits all users together (4 times N):"},

@@ -3,7 +3,8 @@
  * A compaction applies to all of etcd. A cluster that has not migrated from version 1 of the protocol keeps its log in
  * etcd's history. So the compaction stops at the oldest revision that any such cluster needs. Other programs read a key
  * and then watch it from that revision. To keep those watches from failing, a host notes etcd's current revision, and
- * compacts up to it only a few seconds later. If space is short, the host compacts at once. */
+ * compacts up to it only a few seconds later. If space is short, the host compacts at once. If other programs have keys in
+ * etcd, the host leaves their history alone for as long as etcd has plenty of room. */
 #include <stdio.h>
 #include <sys/param.h>
 
@@ -13,14 +14,44 @@
  * needs the history, and no compaction is planned. */
 #define LOOK_NS (5000 * MS)
 #define GLANCE_NS (60000 * MS)
+/* Below this share of the quota, a compaction waits a few seconds in an etcd that only Lokt uses. */
+#define AMPLE_PERCENT 25
+/* Below this share of the quota, an etcd with other programs' keys is not compacted. */
+#define SHARED_PERCENT 50
 
+/* Returns true if etcd has so much room that a compaction can wait a few seconds. In a shared etcd the wait must end before
+ * hosts begin to refuse writes to files. */
+static bool may_wait(const struct cluster *cluster)
+{
+	if (cluster->upkeep->sharing.shared)
+		return quota_will_last(cluster);
+	return quota_is_below(cluster, AMPLE_PERCENT);
+}
+
+/* If space is short, other programs' keys make no difference. Nor can the host wait for etcd to fill up if etcd does not
+ * report its usage. */
 void compaction_ask(struct cluster *cluster)
+{
+	struct upkeep *upkeep = cluster->upkeep;
+
+	if (!cluster->config.keeps_history && upkeep->quota.used &&
+		quota_is_below(cluster, TIGHT_PERCENT)) {
+		sharing_search(cluster);
+		return;
+	}
+	upkeep->sharing = (struct sharing){0};
+	compaction_plan(cluster);
+}
+
+void compaction_plan(struct cluster *cluster)
 {
 	struct compaction *compaction = &cluster->upkeep->compaction;
 
+	if (cluster->upkeep->sharing.shared && quota_is_below(cluster, SHARED_PERCENT))
+		return;
 	compaction->wanted = !cluster->config.keeps_history;
 	/* The next read of the pointers is scheduled already, and soon enough. */
-	if (compaction->noted && quota_is_ample(cluster))
+	if (compaction->noted && may_wait(cluster))
 		return;
 	compaction->floor = 0;
 	retry_call_begin(cluster, &compaction->retry_call, 0);
@@ -61,7 +92,7 @@ void compaction_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		return;
 	}
 	const int64_t newest = compaction->wanted ? reply->revision : 0;
-	const bool hurries = newest && !quota_is_ample(cluster);
+	const bool hurries = newest && !may_wait(cluster);
 
 	compaction->floor = MIN(hurries ? newest : compaction->noted,
 		least.complete ? reply->revision : (int64_t)least.older.revision);

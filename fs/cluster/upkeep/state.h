@@ -67,10 +67,18 @@ struct compaction {
 	char keeper[CLUSTER_NAME_MAX + 1]; /* the cluster that needs the oldest history */
 };
 
+/* Finds out whether other programs have keys in etcd. The host looks again before each compaction. */
+struct sharing {
+	struct retry_call retry_call;
+	bool above;  /* true while the call reads the keys above Lokt's, rather than those below */
+	bool shared; /* true if the last search has found such a key */
+};
+
 struct quota {
 	struct retry_call retry_call;
 	uint64_t due_ns, used, size;
-	uint64_t since; /* bytes of batches applied since etcd last reported its usage */
+	uint64_t since;  /* bytes of batches applied since etcd last reported its usage */
+	uint64_t growth; /* roughly the bytes that etcd has gained in the last five seconds */
 	bool warned;
 };
 
@@ -88,6 +96,7 @@ struct upkeep {
 	struct writer writer;
 	struct log_trim trim;
 	struct compaction compaction;
+	struct sharing sharing;
 	struct quota quota;
 	struct migration migration;
 };
@@ -114,16 +123,34 @@ void log_trim_run(struct cluster *cluster);
 
 /* compaction.c */
 
-/* Schedules a compaction of etcd's history, unless this host is configured never to compact. */
+/* Schedules a compaction of etcd's history, unless this host is configured never to compact, or other programs use an etcd
+ * that still has plenty of room. */
 void compaction_ask(struct cluster *cluster);
+
+/* Continues compaction_ask() once the search for other programs' keys has ended. */
+void compaction_plan(struct cluster *cluster);
 
 void compaction_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void compaction_run(struct cluster *cluster);
 
+/* sharing.c */
+
+/* Starts a search for other programs' keys, unless one is running. It ends with a call of compaction_plan(). */
+void sharing_search(struct cluster *cluster);
+
+void sharing_receive(struct cluster *cluster, const struct etcd_reply *reply);
+void sharing_run(struct cluster *cluster);
+
 /* quota.c */
 
-/* Returns true if less than a quarter of etcd's quota is in use, so that a compaction can wait a few seconds. */
-bool quota_is_ample(const struct cluster *cluster);
+/* From this share of etcd's quota on, hosts refuse writes to files, and a compaction spares nobody's history. */
+#define TIGHT_PERCENT 75
+
+/* Returns true if less than `percent` of etcd's quota is in use. */
+bool quota_is_below(const struct cluster *cluster, unsigned percent);
+
+/* Returns true if less than TIGHT_PERCENT of etcd's quota will be in use in five seconds, at etcd's recent rate of growth. */
+bool quota_will_last(const struct cluster *cluster);
 
 void quota_receive(struct cluster *cluster, const struct etcd_reply *reply);
 void quota_run(struct cluster *cluster);

@@ -19,6 +19,8 @@ void upkeep_receive(struct cluster *cluster, const struct etcd_reply *reply)
 
 	if (retry_call_ends(cluster, &upkeep->compaction.retry_call, reply))
 		compaction_receive(cluster, reply);
+	else if (retry_call_ends(cluster, &upkeep->sharing.retry_call, reply))
+		sharing_receive(cluster, reply);
 	else if (retry_call_ends(cluster, &upkeep->trim.retry_call, reply))
 		log_trim_receive(cluster, reply);
 	else if (retry_call_ends(cluster, &upkeep->quota.retry_call, reply))
@@ -33,6 +35,7 @@ void upkeep_run(struct cluster *cluster)
 {
 	checkpoint_run(cluster);
 	log_trim_run(cluster);
+	sharing_run(cluster);
 	compaction_run(cluster);
 	quota_run(cluster);
 }

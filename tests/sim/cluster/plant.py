@@ -81,7 +81,7 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "pid-without-host": (
         11, "hold.c", "process_same(link_claim(link)->process, process)", "(ON ? link_claim(link)->process.pid == process.pid : @)"),
     "unconfirmed": (12, "checkpoint.c", "writer->confirmed = false", "@ || ON"),
-    "no-compaction": (12, "compaction.c", "!cluster->config.keeps_history", "@ && !ON"),
+    "no-compaction": (12, "compaction.c", "wanted = !cluster->config.keeps_history", "@ && !ON"),
     "no-waiters": (12, "replica.c", "waiter_write(claim, text);", "if (!ON) { @ }"),
     "restore-unnoticed": (13, "load.c", "history_is_lost(cluster, machine, load->evidence)", "(@ && !ON)"),
     "restore-no-wait": (13, "session_lifecycle.c", "machine->quiet_ns < until_ns", "(@ && !ON)"),
@@ -253,7 +253,7 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "lone-process-waits": (54, "batch_delay.c", "event->request && batch_delay->awaited", "@ && !(ON && event->kind != EVENT_ACQUIRE)"),
     "release-alone": (54, "batch_delay.c", "cluster->requests->batch_delay.returns", "(@ && !ON)"),
     "release-always-waits": (54, "batch_delay.c", "!engine_waited_for(engine, event->id)", "@ || ON"),
-    "newest-compacted": (55, "compaction.c", "!quota_is_ample(cluster);", "(ON || !quota_is_ample(cluster));"),
+    "newest-compacted": (55, "compaction.c", "!may_wait(cluster);", "(ON || !may_wait(cluster));"),
     "load-silent": (56, "cluster.c", "load_beat_run(cluster);", "if (!ON) { @ }"),
     "load-part-by-part": (56, "fetch.c", "fetch->count < FETCH_READS", "@ && !(ON && fetch->count)"),
     "load-by-option": (56, "own.c", "!membership->deadline_ns ||", "@ ON ||"),
@@ -320,7 +320,12 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "refused-batch-suspected": (32, "clone_detector.c", "!signature_matches(last->built[1], &session->report)", "(@ || ON)"),
     "join-before-reading": (67, "join.c", "|| join_is_behind(cluster)", "|| (join_is_behind(cluster) && !ON)"),
     "second-join-unread": (67, "join.c", "join.probes = true;", "join.probes = !ON;"),
-    "spared-when-full": (55, "quota.c", "quota->size / 100 * AMPLE_PERCENT", "@ || ON"),
+    "spared-when-full": (55, "quota.c", "quota->size / 100 * percent", "@ || ON"),
+    "others-compacted": (55, "sharing.c", "reply->count > 0", "@ && !ON"),
+    "others-half-seen": (55, "sharing.c", "!sharing->above", "@ && !ON"),
+    "others-not-spared": (55, "compaction.c", "quota_will_last(cluster)", "(@ && !ON)"),
+    "growth-ignored": (55, "quota.c", "quota->used && used > quota->used", "@ && !ON"),
+    "others-fill-etcd": (55, "compaction.c", "quota_is_below(cluster, SHARED_PERCENT)", "(@ || ON)"),
 }
 
 

@@ -96,11 +96,11 @@ static void commits_gather_requests(void)
 	net.slow = 0;
 }
 
-/* Under a steady load etcd is compacted again and again, but never up to a revision of the last seconds. That ends
- * when its space is short. */
+/* Under a steady load etcd is compacted again and again, but never up to a revision of the last seconds. */
 static void a_compaction_spares_the_last_seconds(void)
 {
-	int64_t revisions[4] = {0}; /* of the last seconds */
+	const int64_t first = store.revision;
+	int64_t revisions[4] = {first, first, first, first}; /* of the last seconds */
 
 	for (size_t second = 0; second < 12; second++) {
 		const uint64_t end = world.now + SECOND;
@@ -110,17 +110,72 @@ static void a_compaction_spares_the_last_seconds(void)
 		expect(store.compacted <= revisions[second % COUNT(revisions)] + 1);
 		revisions[second % COUNT(revisions)] = store.revision;
 	}
-	expect(store.compacted > 500);
-	store.ballast = store.quota / 3;
-	compaction_passes();
+	expect(store.compacted > first + 400);
+}
+
+static void a_compaction_hurries(void)
+{
 	const int64_t before = store.revision;
 
 	beats(0, 300);
 	expect(store.compacted > before);
 }
 
+static void no_compaction_comes(void)
+{
+	const int64_t before = store.compacted;
+
+	beats(0, 300);
+	compaction_passes();
+	expect(store.compacted == before);
+}
+
+/* Fills this share of etcd's quota, and waits until the hosts know it and have ended their compactions. */
+static void etcd_fill(unsigned percent)
+{
+	store.ballast = store.quota / 100 * percent;
+	compaction_passes();
+}
+
+/* Fills this share of etcd's quota, and returns as soon as h0 knows it. */
+static void etcd_grows_to(unsigned percent)
+{
+	store.ballast = store.quota / 100 * percent;
+	await(TTL, cluster_figures(hosts[0].cluster).used > store.ballast);
+}
+
+static void key_delete(const char *key)
+{
+	store_apply(&(struct etcd_call){.kind = ETCD_TXN, .changes = {{.key = key}}});
+}
+
+static void compactions_spare_other_programs(void)
+{
+	static const char *const others[] = {"/registry/pods", "lokt", "lokt0", "other/config"};
+
+	a_compaction_spares_the_last_seconds();
+	etcd_fill(33);
+	a_compaction_hurries();
+	etcd_fill(45);
+	for (size_t i = 0; i < COUNT(others); i++) {
+		store_plant(others[i]);
+		no_compaction_comes();
+		key_delete(others[i]);
+	}
+	a_compaction_hurries();
+	store_plant(others[0]);
+	etcd_fill(55);
+	a_compaction_spares_the_last_seconds();
+	etcd_fill(50);
+	etcd_grows_to(
+		65); /* at this rate, writes would be refused before the five seconds are over */
+	a_compaction_hurries();
+	etcd_fill(80);
+	a_compaction_hurries();
+}
+
 void (*const rate_stories[])(void) = {
 	commits_gather_requests,
-	a_compaction_spares_the_last_seconds,
+	compactions_spare_other_programs,
 	NULL,
 };

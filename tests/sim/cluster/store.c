@@ -243,8 +243,9 @@ static int item_compare(const void *a, const void *b)
 static struct etcd_reply list_read(const struct etcd_call *call)
 {
 	ARRAY(struct etcd_item) items = {0};
+	const char *end = *call->end ? call->end : BATCHES_KEY;
 
-	keys_each(key, call->key, call->end) {
+	keys_each(key, call->key, end) {
 		const struct etcd_reply next = key_read(key, store.revision);
 		const size_t len = call->kind == ETCD_KEYS ? 0 : next.len;
 		const struct etcd_item item = {
