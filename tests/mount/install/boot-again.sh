@@ -51,7 +51,7 @@ ada 0 'lokt exists --mount .local/mnt/lokt kept'
 
 # ---- the manual's way to change the options of an edited unit ----
 guest_unit loktfs@mnt-lokt.service.d/override.conf '[Service]' 'Environment="OPTIONS=-o lease_ttl=8m"'
-root 0 "$("$MANUAL" block loktfs.8 '&& lokt mount /mnt/lokt'); lokt lock third"
+root 0 "$("$MANUAL" code loktfs.8 'The systemd unit' | grep '&& lokt mount'); lokt lock third"
 told "for 8 min"
 unit_is enabled
 rm "$G/etc/systemd/system/loktfs@mnt-lokt.service.d/override.conf"

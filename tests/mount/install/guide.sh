@@ -14,7 +14,7 @@ cat "$lib_tree"/tools/docs/lokt-{jobs,cron}.7.md >"$T/inserted.md"
 sed "/^## A watched cron job/r $T/inserted.md" "$lib_tree/tools/docs/README.md" >"$guide"
 # A job in the background is a stand-in, so that no check depends on the time. boot.sh tests --boot.
 # The crontab's line runs too, so the board has one more run of the backup.
-rules=(--skip '^ssh |^job_type |tools/install|systemctl --user|lokt-reboot|examples/reboots|hosts: web|runs-on|exists scheduler|here\b|crontab -l|/etc/cron.d|d=DIR|chattr|rm -rf' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
+rules=(--skip '^ssh |^job_type |tools/install|systemctl --user|lokt-reboot|examples/reboots|hosts: web|runs-on|exists scheduler|here\b|crontab -l|/etc/cron.d|d=DIR|/stray' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
 	--replace ' --boot(\n.*)\nIt comes back.*' '\1' --replace '(backup +ok +)\.' '\1..')
 # The guide shows a terminal, where `declare` leaves out the columns that are empty.
 rules+=(--replace '(--group web\n.*FREEZE)\n(.*)' '\1 SLOTS OVERDUE\n\2 - -' --replace '(SLOTS)\n(.*)' '\1 OVERDUE\n\2 -')

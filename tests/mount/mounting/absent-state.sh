@@ -5,7 +5,7 @@
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/home-lib.sh" || exit 1
 . "$lib_tree/tests/harness/etcd-lib.sh" || exit 1
-trap 'umount -l /mnt/* "$own" 2>/dev/null' EXIT
+trap 'umount -l /mnt/* "$T"/home/.local/mnt/* 2>/dev/null' EXIT
 
 # refuses TEXT [ARG…]: lokt mount fails with this text, twice, and mounts nothing.
 refuses() {
@@ -66,7 +66,7 @@ starts
 
 # ---- a user's mount point that a reboot has made anew ----
 install -d -o "$user" scratch
-at_home 0 sh -ec "lokt mount -o state=$T/scratch/s; lokt lock deploy 9h; lokt unmount; rmdir $own"
+at_home 0 sh -ec "lokt mount -o state=$T/scratch/s; lokt lock deploy 9h; lokt unmount; rmdir ~/.local/mnt/lokt"
 mv scratch/s scratch/away
 at_home 1 lokt mount
 told "$T/scratch/s is missing or empty"

@@ -50,6 +50,8 @@ at_home 0 lokt mount
 at_home 0 lokt unmount
 rm "$T/home/given"/{log.*,end}
 link
-at_home 0 lokt mount
+at_home 1 lokt mount
+told "$T/home/given is missing or empty"
+at_home 0 lokt mount -o "state=$T/home/given"
 told "was served before"
 at_home 0 lokt unmount

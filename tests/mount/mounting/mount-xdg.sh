@@ -35,10 +35,9 @@ ln -s /run/own "$T/home/.local/mnt"
 
 leaves shell zeroth -o "state=$T/home/zeroth"
 mv "$T/home/zeroth" "$T/home/absent"
-cron 0 mount
-told "was served from $T/home/zeroth, but that directory is missing"
-cron 0 unmount
-rm -r /run/own/lokt "$T/home/.state" "$T/home/.local/state"
+cron 1 mount
+told "$T/home/zeroth is missing or empty"
+rm -r "$T/home/.state" "$T/home/.local/state"
 
 leaves shell first
 finds cron first

@@ -63,4 +63,5 @@ install -d "/run/user/$(stat -c %u "$T/home")/systemd/private"
 at_home 0 "${nfs[@]}" lokt mount --boot
 unsaid rmdir
 at_home 0 "${nfs[@]}" lokt unmount
-same "an unmount from cron" "$own is unmounted" "$(<"$T/said")"
+same "an unmount from cron" "$own is unmounted
+It no longer starts at boot, until lokt mount brings back the same state." "$(<"$T/said")"
