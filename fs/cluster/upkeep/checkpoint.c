@@ -283,6 +283,8 @@ static void older_choose(struct cluster *cluster, const struct checkpoint_pointe
 		kept = NULL;
 	writer->floor = kept ? kept->floor : 0;
 	writer->kept = kept ? revision_of(&kept->mark, &own->newer) : 0;
+	writer->was_kept =
+		kept ? revision_of(&cluster->machine->series.stored.at[0].mark, &own->newer) : 0;
 }
 
 /* Returns true if the writer can pause before its next call, to let commits through. It pauses only for a delta with

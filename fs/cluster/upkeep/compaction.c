@@ -123,6 +123,7 @@ void compaction_run(struct cluster *cluster)
 		 * meanwhile. */
 		look_later(cluster);
 	} else {
+		cluster->upkeep->trim.sweeps = true;
 		retry_call_send(cluster, retry_call,
 			&(struct etcd_call){.kind = ETCD_COMPACT, .revision = compaction->floor},
 			0);

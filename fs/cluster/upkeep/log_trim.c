@@ -14,6 +14,8 @@
  * deletes. */
 #define SLICE 64
 #define SLICES_MAX 32
+/* The deletions overlap those of the previous checkpoint by this many revisions, since those may not have finished. */
+#define OVERLAP 4096
 /* A deletion gets the same timeout as a call that transfers this many bytes. */
 #define LOG_TRIM_BYTES (1 << 20)
 
@@ -39,6 +41,7 @@ void log_trim_begin(struct cluster *cluster)
 	trim->revision = writer->kept;
 	trim->margin = FIRST_MARGIN;
 	trim->slices = MIN(writer->span / SLICE, SLICES_MAX);
+	trim->start = writer->was_kept - MIN(writer->was_kept, OVERLAP);
 	trim->compacts |= writer->compacts;
 	if (FIRST_MARGIN + trim->slices * SLICE >= trim->revision)
 		trim->slices = 0;
@@ -55,6 +58,7 @@ void log_trim_receive(struct cluster *cluster, const struct etcd_reply *reply)
 		return;
 	}
 	trim->margin *= 4;
+	trim->sweeps &= !reply->succeeded;
 	log_trim_continue(cluster, reply->succeeded);
 }
 
@@ -64,14 +68,17 @@ void log_trim_run(struct cluster *cluster)
 {
 	struct log_trim *trim = &cluster->upkeep->trim;
 	const uint64_t revision = trim->revision;
+	const uint64_t end = revision - trim->margin - trim->slices * SLICE;
+	/* A host with compact=no does not know when etcd was compacted. */
+	const bool sweeps = !trim->slices && (trim->sweeps || cluster->config.keeps_history);
 	char from[KEY_ROOM], to[KEY_ROOM];
 
 	if (!retry_call_is_due(cluster, &trim->retry_call))
 		return;
 	struct etcd_call call = txn_guarded(cluster);
 
-	entry_key(cluster, 0, 0, from);
-	entry_key(cluster, revision - trim->margin - trim->slices * SLICE, 0, to);
+	entry_key(cluster, sweeps ? 0 : MIN(trim->start, end), 0, from);
+	entry_key(cluster, end, 0, to);
 	call.compares[2] = (struct etcd_compare){
 		.key = cluster->pointer_key, .test = ETCD_VALUE_IS, .value = trim->pointer};
 	call.compares[3] = (struct etcd_compare){

@@ -24,8 +24,9 @@ struct writer {
 	/* The checkpoint pointer's version in etcd when this host read it. The update fails if another host has changed it
 	 * since. */
 	int64_t version;
-	uint64_t floor; /* batch number of the oldest checkpoint to keep */
-	uint64_t kept;  /* etcd revision of the oldest batch to keep */
+	uint64_t floor;    /* batch number of the oldest checkpoint to keep */
+	uint64_t kept;     /* etcd revision of the oldest batch to keep */
+	uint64_t was_kept; /* the same for the previous checkpoint, or 0 if unknown */
 	/* Number of etcd revisions since the previous checkpoint, used to split the deletion of old batches into steps. 0 if
 	 * the cluster's rules have no incremental checkpoints. */
 	uint64_t span;
@@ -50,6 +51,12 @@ struct log_trim {
 	uint64_t margin;
 	/* Number of small deletions left before the final one. One large deletion would block etcd. */
 	uint64_t slices;
+	/* The deletions begin at this revision, somewhat before the end of the previous checkpoint's. etcd visits each deleted
+	 * key of a range until it is compacted, and a shared etcd can have millions of them. */
+	uint64_t start;
+	/* True if this host has compacted etcd since its last final deletion. The next one then begins at revision 0, to remove
+	 * what earlier ones have missed. */
+	bool sweeps;
 	bool compacts;
 };
 

@@ -325,6 +325,8 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "others-half-seen": (55, "sharing.c", "!sharing->above", "@ && !ON"),
     "others-not-spared": (55, "compaction.c", "quota_will_last(cluster)", "(@ && !ON)"),
     "growth-ignored": (55, "quota.c", "quota->used && used > quota->used", "@ && !ON"),
+    "trim-from-zero": (55, "log_trim.c", "sweeps ? 0", "ON || @"),
+    "trim-never-sweeps": (55, "compaction.c", "trim.sweeps = true", "@ && !ON"),
     "others-fill-etcd": (55, "compaction.c", "quota_is_below(cluster, SHARED_PERCENT)", "(@ || ON)"),
 }
 

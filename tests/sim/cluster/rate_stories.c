@@ -149,6 +149,21 @@ static void key_delete(const char *key)
 	store_apply(&(struct etcd_call){.kind = ETCD_TXN, .changes = {{.key = key}}});
 }
 
+/* etcd visits all deleted keys of a range, so a deletion reaches far back only after a compaction. */
+static void a_trim_stays_short_until_a_compaction(void)
+{
+	const char *stray = LOG_KEY "/0000000000000001.0000000000000000";
+
+	etcd_fill(0);
+	checkpoints_pass(1);
+	store_plant(stray);
+	checkpoints_pass(20);
+	expect(store_get(stray).version && store_entries() < 1000);
+	etcd_fill(80);
+	checkpoints_pass(20);
+	expect(!store_get(stray).version);
+}
+
 static void compactions_spare_other_programs(void)
 {
 	static const char *const others[] = {"/registry/pods", "lokt", "lokt0", "other/config"};
@@ -172,6 +187,7 @@ static void compactions_spare_other_programs(void)
 	a_compaction_hurries();
 	etcd_fill(80);
 	a_compaction_hurries();
+	a_trim_stays_short_until_a_compaction();
 }
 
 void (*const rate_stories[])(void) = {
