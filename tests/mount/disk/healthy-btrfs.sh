@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
 # suites: once extra long
 # A Btrfs that keeps two copies of its data needs checksums to tell which one is good, so the log's files keep theirs there. That
-# also holds for a state of 0.13.0, which turned them off, and after a conversion.
+# also holds for a state of 0.13.0, which turned them off, and after a conversion. Where a person has turned them off, a stale
+# copy is refused.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/brim-lib.sh" || exit 1
+. "$lib_tree/tests/harness/damage-lib.sh" || exit 1
 
 need btrfs btrfs-map-logical chattr filefrag lsattr losetup
 marking=$(brim_release 0.13.0) || exit
@@ -67,6 +69,28 @@ mirror_attach b
 lokt_start
 check "the lease on the disk that was away" state_is db held
 lokt_stop
+mirror_detach
+
+# ---- RAID1 below a folder with chattr +C: no scrub can tell that the disk that was away has stale data ----
+rm a b && truncate -s 320M a b && mkfs.btrfs -q -d raid1 -m raid1 a b &>/dev/null || fail "no second mirror"
+mirror_attach a b
+chattr +C "$T/fs" || fail "cannot mark the folder"
+lokt_forget
+lokt_start
+lokt_stop
+mirror_detach
+mirror_attach a
+lokt_start
+same "grants that make the file too long for the metadata" 100 "$(brim_grants 100 0)"
+check "a lease without checksums" "$LOKT" --mount "$M" lock db 30d
+lokt_stop
+mirror_detach
+mirror_attach a b
+btrfs scrub start -B "$T/fs" &>/dev/null
+mirror_detach
+mirror_attach b
+log_refused "a stale mirror" "is damaged after entry"
+log_refused "a stale mirror, restored" "is damaged after entry" restored
 mirror_detach
 
 # ---- DUP with one bad block, in either copy ----
