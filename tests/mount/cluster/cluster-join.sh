@@ -4,6 +4,7 @@
 # files. Its log is kept, and the cluster's tokens continue above the host's earlier ones.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/move-lib.sh" || exit 1
+. "$lib_tree/tests/harness/damage-lib.sh" || exit 1
 
 # rejected TEXT OPTIONS: the host does not mount, and keeps its log.
 rejected() {
@@ -32,6 +33,14 @@ done <<-'END'
 END
 token=$(jq .token "$L/x")
 lokt_stop
+
+# A log that lacks synced lines may have had leases in them.
+if attributes_work; then
+	file=$(lib_stored | tail -n 1)
+	cp "$file" whole && head -n 1 whole >"$file"
+	rejected "damaged" "$ETCD_OPTIONS"
+	cat whole >"$file"
+fi
 
 # A join that fails loses nothing.
 rejected "cannot load" "$ETCD_OPTIONS,user=u,password_file=$T/none"
