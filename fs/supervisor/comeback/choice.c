@@ -165,9 +165,10 @@ static bool is_refused(const struct choice_facts *facts)
 
 	if (!noted->path || facts->covered)
 		return false;
+	if (facts->choice != STATE_BY_SEARCH && both_are(facts->state, noted->path))
+		return host_is_gone(noted) && !facts->cluster;
 	if (facts->choice != STATE_BY_SEARCH)
-		return host_is_gone(noted) && !facts->cluster &&
-			both_are(facts->state, noted->path);
+		return facts->unnamed && noted->cluster && !noted->foreign && !facts->cluster;
 	if (!noted->cluster)
 		return noted->chosen && (noted->empty || noted->replaced);
 	/* A host loses nothing if it joins again, with cluster= or with the saved options of another directory. */

@@ -35,13 +35,14 @@ struct choice_facts {
 	struct former_state latest;
 	/* True if a dead mount hides some of the notes, so that `noted` may be long out of date. */
 	bool covered;
+	bool unnamed; /* `state` is the unit's own directory, and nobody has given it as state= */
 };
 
 struct choice_verdict {
 	const char *state; /* the directory to serve */
 	/* The service that the mount leaves without having been asked to, or NULL. It points into the input. */
 	const struct former_state *left;
-	bool refused; /* the mount must not start, because the state of `left` is absent */
+	bool refused; /* the mount must not start, because it would grant the locks of `left` */
 };
 
 /* What a mount without state= does with the result of its search. */

@@ -140,34 +140,44 @@ void choice_message_service_left(const struct options *options, struct choice_ve
 		word_quote(words[2], verdict.state), steps);
 }
 
+static void alone_refuse(const struct options *options, const struct former_state *left)
+{
+	static char words[2][WORD_QUOTED];
+
+	message(LOG_ERR,
+		"cannot mount at %s: it was a host of the cluster %s, and alone it would grant locks that other hosts hold. "
+		"Its state directory was %s%s. Give cluster= and etcd= to join again, "
+		"or a new directory as state= to leave the cluster",
+		word_quote(words[0], options->mountpoint), left->cluster,
+		word_quote(words[1], left->path),
+		left->host ? ""
+			   : ", but the state is gone; if it is on a disk, mount that disk first");
+}
+
 void choice_message_absent(const struct options *options, const struct former_state *left)
 {
 	static char words[3][WORD_QUOTED];
-	const char *point = word_quote(words[0], options->mountpoint),
-		   *state = word_quote(words[1], left->path);
-	struct text afresh = {0};
+	const char *point = word_quote(words[0], options->mountpoint);
+	struct text again = {0};
 
 	if (left->cluster) {
-		message(LOG_ERR,
-			"cannot mount at %s: it was a host of the cluster %s, and that host's state is gone from %s; "
-			"alone it would grant locks that other hosts hold. If the state is on a disk, mount that disk first. "
-			"Otherwise give cluster= and etcd= to join again, or a new directory as state= to leave the cluster",
-			point, left->cluster, state);
+		alone_refuse(options, left);
 		return;
 	}
-	text_put(&afresh, "state=");
-	text_put(&afresh, left->path);
-	notes_spell_options(options, &afresh);
-	text_add(&afresh, "", 1);
+	text_put(&again, "state=");
+	text_put(&again, left->path);
+	notes_spell_options(options, &again);
+	text_add(&again, "", 1);
 	message(LOG_ERR,
 		"cannot mount at %s: its state directory %s %s, so locks that are still leased could be granted again; "
 		"if it is on a disk, mount that disk first, and if you have moved it, give its new place as state=. "
-		"To start without the earlier locks: lokt mount %s -o %s",
-		point, state,
+		"To %s, add any other options and --boot to this: lokt mount %s -o %s",
+		point, word_quote(words[1], left->path),
 		left->empty ? "is missing or empty"
 			    : "has another log than the last mount left there",
-		point, word_quote(words[2], afresh.failed ? "state=DIR" : afresh.data));
-	text_finish(&afresh);
+		left->empty ? "start without the earlier locks" : "use the log that is there now",
+		point, word_quote(words[2], again.failed ? "state=DIR" : again.data));
+	text_finish(&again);
 }
 
 void choice_message_machine_unsure(

@@ -36,7 +36,7 @@ void choice_message_loss(const struct options *options, enum loss loss, uint64_t
 /* Warns that no note of the state directory could be written, for the reason in errno. */
 void choice_message_unnoted(const struct options *options);
 
-/* Reports why a mount refuses to start: the directory `left` no longer has the state that served last. */
+/* Reports why a mount refuses to start: it would grant the locks of the service that `left` has served. */
 void choice_message_absent(const struct options *options, const struct former_state *left);
 
 #endif

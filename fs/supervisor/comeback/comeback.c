@@ -74,14 +74,25 @@ static bool log_is_replaced(const struct options *options, const char *path)
 	return replaced;
 }
 
+/* Returns true if the unit that has started loktfs uses its own state directory, and its variable OPTIONS does not ask for that. */
+static bool unit_names_no_state(const struct options *options)
+{
+	const char *more = getenv("OPTIONS");
+
+	return place_of_unit(options->state, options->mountpoint) &&
+		!(more && strstr(more, "state="));
+}
+
 /* Writes the directory to serve into `state`, and warns if the mount leaves its earlier service. `latest` may be NULL. Returns
  * false, after a message, if the mount must not start. */
 static bool service_judge(const struct options *options, enum state_choice choice,
 	const struct named_state *latest, char state[PATH_MAX])
 {
-	struct choice_input input = {.facts = {.choice = choice,
-					     .state = options->state,
-					     .cluster = options->uplink.cluster}};
+	struct choice_input input = {
+		.facts = {.choice = choice,
+			.state = options->state,
+			.cluster = options->uplink.cluster,
+			.unnamed = choice == STATE_BY_UNIT && unit_names_no_state(options)}};
 	struct candidate_dir left = {0};
 
 	if (latest) {

@@ -12,6 +12,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "core/base/word.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
 #include "fs/system/proc/mountinfo.h"
@@ -150,6 +151,7 @@ static int supervisor_call(const char *name, uid_t owner, struct outcome *outcom
 
 int control_upgrade(const struct options *options)
 {
+	char point[WORD_QUOTED];
 	const uint64_t until = clock_mono() + CALL_S * 1000000000ULL;
 	struct outcome outcome = {0};
 	char name[CONTROL_NAME];
@@ -182,7 +184,7 @@ int control_upgrade(const struct options *options)
 	else if (outcome.stale)
 		message(LOG_ERR,
 			"%s runs the new program with its old options: a reload cannot change "
-			"OPTIONS; run lokt unmount and then lokt mount",
-			options->mountpoint);
+			"OPTIONS; run: lokt unmount %s && lokt mount %s",
+			options->mountpoint, word_quote(point, options->mountpoint), point);
 	return err == 0 && !*outcome.answer && !outcome.stale ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -63,8 +63,10 @@ root 0 'lokt unmount /mnt/lokt; lokt mount /mnt/lokt -o state=/var/lib/lokt/mnt-
 unit_is enabled
 
 # ---- a second unmount forgets, and a mount without --boot gets none ----
-root 3 'lokt unmount /mnt/lokt; lokt unmount /mnt/lokt'
-told "no longer makes it start at boot"
+for named in /mnt/lokt ''; do
+	root 3 "lokt mount --boot /mnt/lokt; lokt unmount /mnt/lokt; lokt unmount $named"
+	told "no longer makes it start at boot"
+done
 root 0 'lokt mount /mnt/lokt; lokt unmount /mnt/lokt; ls /mnt/lokt; lokt mount /mnt/lokt'
 refute "a word about the boot or the links: $(<said)" grep -E 'boot|^run' said
 unit_is disabled

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # suites: once extra
-# The state directory is on a nofail disk. Root's unit waits for that disk, and does not start without it. A unit that cannot
-# create its own state directory fails, and tries again.
+# The state directory is on a nofail disk. Root's unit waits for that disk, and does not start without it. Nor does it start
+# a cluster's host alone. A unit that cannot create its own state directory fails, and tries again.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guest-lib.sh" || exit 1
 
+need etcd
 guest_make
 guest_install
 disk='/srv/a b%'
@@ -49,10 +50,22 @@ refute "the unit has started" inside mountpoint -q /mnt/lokt
 refute "a job runs" inside lokt guard deploy --try -- true
 ! inside lokt mount 2>said || fail "lokt mount starts"
 told "/srv/link/state is missing or empty"
+! inside lokt mount -o state=/srv/link/state 2>said || fail "the unit starts without its disk"
+told "check that the disk of its state directory can be mounted"
 device true
 check "the disk" inside sh -c 'systemctl daemon-reload && systemctl start "$0"' "$disk"
 check "the mount" inside lokt mount
 whole "when the disk is back"
+
+# ---- a cluster's host whose unit has lost its options ----
+check "etcd" inside systemd-run -q etcd --data-dir /run/etcd --unsafe-no-fsync
+wait_until 30 inside lokt mount --boot /mnt/host -o state=/real/host,cluster=test,etcd=127.0.0.1 &>said || fail "no host: $(<said)"
+check "a stop" inside systemctl stop loktfs@mnt-host
+rm -r "$G/etc/systemd/system/loktfs@mnt-host.service.d"
+! inside lokt mount /mnt/host 2>said || fail "the host starts alone"
+told "it was a host of the cluster test"
+check "it is told to leave" inside lokt mount /mnt/host -o state=/var/lib/lokt/mnt-host
+check "a lock of its own" inside lokt guard --mount /mnt/host job -- true
 
 # ---- the unit cannot create its state directory ----
 check "a read-only folder" inside mount -t tmpfs -o ro none /var/lib/lokt

@@ -50,7 +50,7 @@ code 0 unmount $point
 # ---- the way out works, and the next mount needs none ----
 rm -r disk/s
 refuses "To start without the earlier locks"
-advice=$(sed -n 's/.*earlier locks: //p' said)
+advice=$(sed -n 's/.* to this: //p' said)
 sh -ec "$advice" >said 2>&1 || fail "the advice fails: $(<said)"
 told "tokens jump"
 code 0 unmount $point

@@ -51,6 +51,11 @@ told "the links that protected the folder are removed"
 same "what stays" files "$(ls -A $point)"
 rm $point/files
 
+code 0 mount
+code 0 unmount --force
+code 3 unmount
+same "what stays after a second unmount without DIR" "" "$(ls -A $point)"
+
 # ---- an ordinary unmount removes them, also a user's ----
 code 0 mount
 code 0 unmount

@@ -55,7 +55,7 @@ bool boot_add(struct launch *launch)
 	if (service_suits(launch))
 		return service_enable(launch);
 	say("cannot mount at boot: the unit mounts for all users, but %s is private; "
-	    "unmount it, and repeat this with -o allow_other",
+	    "unmount it, and mount it with --boot -o allow_other",
 		launch->point);
 	return false;
 }

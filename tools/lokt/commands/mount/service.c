@@ -127,12 +127,14 @@ bool service_has_chosen_log(const char *point)
 }
 
 /* Writes to `extras` the mount options that the installed unit does not pass by itself. Whitespace, quotes and
- * backslashes are escaped, because systemd splits $OPTIONS into words. */
+ * backslashes are escaped, because systemd splits $OPTIONS into words. A state= of -o stays even if it is the unit's own,
+ * because that tells the daemon that a cluster's host may start alone there. */
 static void extras_find(const struct launch *launch, char extras[2 * LAUNCH_OPTIONS])
 {
 	char given[PATH_MAX] = "allow_other,bg,state=" SETUP_STATES, *to = extras;
 
-	instance_escape(given + strlen(given), launch->point);
+	if (!launch->wanted || !strstr(launch->wanted, "state="))
+		instance_escape(given + strlen(given), launch->point);
 	for (const char *at = launch->options; *at; at += *at == ',') {
 		const char *end = at + strcspn(at, ",");
 
@@ -247,7 +249,9 @@ static const char *sequel_of(const struct unit_attempt *attempt)
 static void journal_repeat(const struct unit_attempt *attempt, struct timespec since, bool started)
 {
 	char from[48], match[UNIT_ROOM + 16], said[JOURNAL_TEXT] = "", *rest = said;
-	const char *cause = "see the system log";
+	const char *cause = service_has_chosen_log(attempt->point)
+		? "see the system log, and check that the disk of its state directory can be mounted"
+		: "see the system log";
 
 	snprintf(from, sizeof(from), "--since=@%lld.%06ld", (long long)since.tv_sec,
 		(long)since.tv_nsec / 1000);

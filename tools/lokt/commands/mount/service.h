@@ -18,7 +18,7 @@ bool service_suits(const struct launch *launch);
  * the unit. Also returns true if systemctl fails. It reloads systemd's units first. */
 bool service_is_edited(const char *point);
 
-/* Returns true if `lokt mount` has set up the unit as a single host with a state directory other than the unit's own. */
+/* Returns true if `lokt mount` has set up the unit as a single host, and has given it a state=. */
 bool service_has_chosen_log(const char *point);
 
 /* Runs `systemctl VERB` on the unit of the mount at `point`. Returns false if systemctl fails; its messages are shown. */

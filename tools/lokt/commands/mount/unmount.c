@@ -42,6 +42,19 @@
 #define FILES_MAX 200
 #define END_MS 30000 /* how long to wait for the daemon to end */
 
+/* Does what a second `lokt unmount DIR` does, for the mount point that the user most likely means. */
+static void default_clear(void)
+{
+	char point[PATH_MAX], real[PATH_MAX];
+	const char *ended = setup_ended_point();
+
+	if (!ended && !setup_default_point(point))
+		return;
+	path_resolve(real, ended ? ended : point);
+	placeholders_remove(real);
+	boot_note_update(real, BOOT_UNCHANGED);
+}
+
 /* Chooses the mount point if none is named. Returns an exit code, after a message unless it is CODE_OK. */
 static int point_choose(char point[PATH_MAX])
 {
@@ -61,6 +74,7 @@ static int point_choose(char point[PATH_MAX])
 		strcpy(point, setup.point);
 	} else if (!own_unit_find(point)) {
 		say("there is no lokt mount to unmount");
+		default_clear();
 		return CODE_NOT_FOUND;
 	}
 	return CODE_OK;
