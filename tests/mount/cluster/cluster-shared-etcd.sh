@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# suites: checked long
+# suites: checked extra long
 # If another program has a key in etcd, its history stays until half of the quota is in use. A host that may not look for such
 # keys compacts as if there were none, and does not complain.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
