@@ -28,8 +28,6 @@ static void a_restore_removes_the_checkpoint(void)
 {
 	const struct backup backup = {.revision = store.revision, .compacted = store.compacted};
 
-	/* A host knows a checkpoint that has failed by its revision, so no later one may get the same. */
-	store_plant("lokt/unused");
 	net.hosts[2].cut = world.now + TTL;
 	const uint64_t token = holder(0, "a")->answer.token;
 

@@ -307,7 +307,7 @@ FAULTS: dict[str, tuple[Any, ...]] = {
     "failure-counted-twice": (63, "jobs.c", "update.early.outcome > OUTCOME_EXIT", "(@ && !ON)"),
     "ack-unapplied": (63, "jobs.c", "ack_note(engine, record);", "if (!ON) { @ }"),
     "older-once": (64, "load.c", "last_line >= pointer->newer.seq", "@ || (ON && failed->useless[0])"),
-    "replay-once": (65, "load.c", "load->failed.once != load->mark.revision", "@ && !ON"),
+    "replay-once": (65, "load.c", "load->failed.once != mark_id(&load->mark)", "@ && !ON"),
     "copy-outcome-given": (66, "follow.c", "!session_is_usurped(cluster, session)", "(@ || ON)"),
     "usurper-unnoticed": (66, "follow.c", "clone_detector_check(cluster, cluster->machine);", "if (!ON) { @ }"),
     "usurper-unnoticed-in-load": (66, "load.c", "clone_detector_check(cluster, machine);", "if (!ON) { @ }"),
