@@ -258,8 +258,8 @@ static enum loss log_compare(const struct log_look *look, const struct progress 
 		return strcmp(look->end.h, noted->line.h) == 0 ? LOSS_NONE : LOSS_REPLACED;
 	if (look->reaches)
 		return look->differs ? LOSS_REPLACED : LOSS_NONE;
-	if (!look->covers &&
-		look->end.seq == 0) /* the noted line was trimmed, so the log begins after it */
+	/* The noted line was trimmed, so the log begins after it. The directory's own note is not synced, and may lag far behind. */
+	if (!look->covers && look->segments > 0)
 		return LOSS_NONE;
 	return look->end.seq < noted->line.seq ? LOSS_OUTDATED : LOSS_NONE;
 }

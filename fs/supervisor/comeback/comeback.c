@@ -57,7 +57,8 @@ static void noted_hear(struct choice_input *input, const struct options *options
 		input->facts.noted = state_dir_scan_former(noted, options->mountpoint);
 }
 
-/* Returns true if the single host's directory `path` has an older log than the mount has left there, or another one. */
+/* Returns true if the single host's directory `path` has an older log than the mount has left there, or another one. A person
+ * who has agreed to give up lost lines knows that already. */
 static bool log_is_replaced(const struct options *options, const char *path)
 {
 	int dir = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -66,8 +67,8 @@ static bool log_is_replaced(const struct options *options, const char *path)
 	struct log_look look;
 
 	notes_read(options->mountpoint, path, &notes);
-	const bool replaced = dir >= 0 && choice_expects_log(&notes, &noted) &&
-		state_dir_scan_log(dir, path, noted, &look) &&
+	const bool replaced = dir >= 0 && faccessat(dir, SHORTFALL_CONSENT, F_OK, 0) != 0 &&
+		choice_expects_log(&notes, &noted) && state_dir_scan_log(dir, path, noted, &look) &&
 		choice_loss(&look, noted, false, options->restored) != LOSS_NONE;
 
 	file_close(&dir);

@@ -47,6 +47,12 @@ code 0 lock --mount $point other --json
 told '"ttl_ms":420000'
 code 0 unmount $point
 
+# ---- the consent to a loss of lines is enough for an older log ----
+cp -a disk/s old
+starts
+rm -r disk/s && mv old disk/s && touch disk/s/accept-loss
+starts
+
 # ---- the way out works, and the next mount needs none ----
 rm -r disk/s
 refuses "To start without the earlier locks"

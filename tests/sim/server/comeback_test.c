@@ -129,10 +129,22 @@ static void each_story_gets_its_verdict(void)
 	}
 }
 
+/* After a power failure, the file `end` can be older than the mount point's note. */
+static void a_trimmed_log_is_no_older_copy(void)
+{
+	const struct progress noted = {.line.seq = 13078, .end = 4000000};
+	const struct log_look trimmed = {.segments = 3, .end.seq = 3};
+	const struct log_look older = {.segments = 1, .end.seq = 3, .covers = true};
+
+	CHECK(choice_loss(&trimmed, &noted, false, false) == LOSS_NONE);
+	CHECK(choice_loss(&older, &noted, false, false) == LOSS_OUTDATED);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
 		{"each story gets its verdict", each_story_gets_its_verdict},
+		{"a trimmed log is no older copy", a_trimmed_log_is_no_older_copy},
 	};
 
 	return CHECK_RUN(cases);
