@@ -2,7 +2,7 @@
  * a client, see note_safe(). That mount would grant locks that are leased, frozen or declared in the lost lines.
  *
  * The damage itself does not show whether such lines are lost. A power failure leaves holes between unsynced lines on ext4 and
- * XFS, also before a lease that was never confirmed, and must not need a person. And the lines behind a hole cannot be replayed,
+ * XFS, also before a lease that was never confirmed, and must not need a person. And the lines after a hole cannot be replayed,
  * since they build on those in it.
  *
  * There are two ways past the refusal:

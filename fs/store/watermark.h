@@ -63,7 +63,7 @@ void note_synced_write(int dir, uint64_t offset);
 uint64_t note_safe(int dir);
 
 /* Notes that line. Call it only after the sync: the note may lag behind, but if it were ahead, a power failure would look like
- * damage. A failure is no error. */
+ * damage. A failure is no error. On a full XFS each attempt fails, so the note then lags until there is room again. */
 void note_safe_write(int dir, uint64_t seq);
 
 /* Removes that note, and syncs the removal. A failure is no error. */

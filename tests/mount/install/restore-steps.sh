@@ -52,6 +52,9 @@ move_on
 follow 'lokt unmount'
 refute "the unit is still enabled after lokt unmount" inside systemctl is-enabled loktfs@mnt-lokt
 follow lokt-old '/backup/lokt /var' ,restored
+check "the unit has the option" inside grep -rq restored /etc/systemd/system/loktfs@mnt-lokt.service.d
+check "the last step" inside sh -ec "$("$MANUAL" code loktfs.8 'Restoring a backup' | grep '&& lokt mount')"
+refute "the unit keeps the option" inside grep -rq restored /etc/systemd/system/loktfs@mnt-lokt.service.d
 restored "a restore"
 last=$(token)
 guest_reboot
