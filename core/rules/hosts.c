@@ -2,6 +2,7 @@
 #include "hosts.h"
 
 #include "cooldown.h"
+#include "core/base/run_label.h"
 #include "hold.h"
 #include "range_change.h"
 #include "core/state/denial.h"
@@ -107,6 +108,22 @@ uint64_t host_claim_after(const struct engine *engine, uint64_t id, uint64_t *ha
 
 	*handle = claim && hold_is_on_file(claim->kind) ? claim_locker(claim)->handle : 0;
 	return claim ? claim->id : 0;
+}
+
+bool host_has_holder(const struct engine *engine, uint32_t host)
+{
+	const uint64_t from = claim_id(host, 0);
+
+	for (struct tree_node *n = tree_from(&engine->claims, &from); n; n = tree_next(n)) {
+		const struct claim *claim = container_of(n, struct claim, index);
+
+		if (claim_host(claim->id) != host)
+			break;
+		if (claim->state == CLAIM_HELD &&
+			(claim->kind != HOLD_LEASE || label_has_run(claim->owner)))
+			return true;
+	}
+	return false;
 }
 
 uint64_t host_notice(struct engine *engine)

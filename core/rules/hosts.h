@@ -22,6 +22,10 @@ void host_gone(struct engine *engine, const struct event *event);
  * `id`, or 0 at the end. Sets `*handle` to the open file of a claim on a file, and to 0 for any other claim. */
 uint64_t host_claim_after(const struct engine *engine, uint64_t id, uint64_t *handle);
 
+/* Returns true if a process of the host holds a lock. A lease counts only if `lokt guard --grace` has taken it, since only then
+ * a job is known to run. */
+bool host_has_holder(const struct engine *engine, uint32_t host);
+
 /* Returns the id of the next hold whose process must be notified that the hold is lost or has a waiter, or 0. Each
  * notice is returned only once, as by engine_notice(). */
 uint64_t host_notice(struct engine *engine);

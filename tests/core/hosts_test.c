@@ -9,8 +9,9 @@
 static struct engine *engine;
 static struct effects fx; /* of the last step, with its ticks */
 static struct now now;
-static uint64_t number; /* of the last claim */
-static int32_t pid;     /* of the process that asks */
+static uint64_t number;   /* of the last claim */
+static int32_t pid;       /* of the process that asks */
+static const char *owner; /* its label */
 
 static void begin(void)
 {
@@ -26,13 +27,14 @@ static void begin(void)
 	engine_checkpointed(engine, &record);
 	now = (struct now){1, 1, 1};
 	pid = 7;
+	owner = "root";
 }
 
 static void step(uint32_t host, struct event event)
 {
 	event.now = now;
 	event.who = (struct actor){
-		.process = {pid, host, 1}, .tid = 7, .privileged = true, .owner = "root"};
+		.process = {pid, host, 1}, .tid = 7, .privileged = true, .owner = owner};
 	fx.n_records = fx.n_answers = fx.n_paths = 0;
 	engine_step(engine, &event, &fx);
 	while (engine_deadline(engine) <= now.mono_ns)
@@ -205,6 +207,19 @@ static void the_waits_of_all_hosts_end_at_once(void)
 	CHECK(engine_totals(engine).waiters == 0 && !engine_lease(engine, "b"));
 }
 
+static void a_holder_is_a_hold_or_a_lease_of_guard(void)
+{
+	begin();
+	claim(2, HOLD_OPEN, "a");
+	claim(1, HOLD_OPEN, "a");
+	claim(1, HOLD_LEASE, "b@ttl=1m");
+	CHECK(host_has_holder(engine, 2) && !host_has_holder(engine, 1) &&
+		!host_has_holder(engine, 3));
+	owner = "ada:grace-0123456789";
+	claim(1, HOLD_LEASE, "c@ttl=1m");
+	CHECK(host_has_holder(engine, 1));
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -218,6 +233,7 @@ int main(void)
 		{"a session ends its waiting leases", a_session_ends_its_waiting_leases},
 		{"a session ends all but leases and freezes",
 			a_session_ends_all_but_leases_and_freezes},
+		{"a holder is a hold or a lease of guard", a_holder_is_a_hold_or_a_lease_of_guard},
 	};
 
 	return CHECK_RUN(cases);

@@ -125,16 +125,6 @@ uint64_t beat_counted_ns(const struct cluster *cluster)
 	return cluster->committer->beat.sure_ns;
 }
 
-static bool has_hold(const struct engine *engine, const struct session *own)
-{
-	uint64_t id = claim_id(own->number, 0), handle;
-
-	while ((id = host_claim_after(engine, id, &handle)))
-		if (!engine_waits(engine, id))
-			return true;
-	return false;
-}
-
 /* Returns true if this host holds a lock, and has sent no keep-alive for HASTE_NS / SIGNS since `last_ns`. A virtual
  * machine whose clocks stood still in a pause may learn only from its next keep-alive that its session has ended, and its
  * jobs run beside the next holders until then. The search for a hold visits all of the host's waiters, so it too runs only
@@ -145,7 +135,7 @@ static bool holder_is_due(struct cluster *cluster, const struct session *own, ui
 
 	if (!is_due(cluster, MAX(last_ns, beat->holdless_ns) + HASTE_NS / SIGNS))
 		return false;
-	if (has_hold(cluster->machine->engine, own))
+	if (host_has_holder(cluster->machine->engine, own->number))
 		return true;
 	beat->holdless_ns = cluster->now.boot_ns;
 	return is_due(cluster, beat->holdless_ns + HASTE_NS / SIGNS);
