@@ -260,6 +260,14 @@ static uint64_t revision_of(
 	return MIN(earlier->revision, newest->revision - batches);
 }
 
+/* Returns the revision up to which the log was trimmed before, or 0 for a young log, whose first entries may still be there. */
+static uint64_t trimmed_revision(const struct cluster *cluster, const struct checkpoint_ref *newest)
+{
+	const struct checkpoint_ref *oldest = &cluster->machine->series.stored.at[0].mark;
+
+	return oldest->count > newest->count / 2 ? revision_of(oldest, newest) : 0;
+}
+
 /* Chooses the older checkpoint for the new pointer, and the oldest checkpoint and batch that etcd must keep. `found` is
  * the pointer that etcd has now. */
 static void older_choose(struct cluster *cluster, const struct checkpoint_pointer *found)
@@ -283,8 +291,7 @@ static void older_choose(struct cluster *cluster, const struct checkpoint_pointe
 		kept = NULL;
 	writer->floor = kept ? kept->floor : 0;
 	writer->kept = kept ? revision_of(&kept->mark, &own->newer) : 0;
-	writer->was_kept =
-		kept ? revision_of(&cluster->machine->series.stored.at[0].mark, &own->newer) : 0;
+	writer->was_kept = kept ? trimmed_revision(cluster, &own->newer) : 0;
 }
 
 /* Returns true if the writer can pause before its next call, to let commits through. It pauses only for a delta with

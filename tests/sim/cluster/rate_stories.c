@@ -149,11 +149,22 @@ static void key_delete(const char *key)
 	store_apply(&(struct etcd_call){.kind = ETCD_TXN, .changes = {{.key = key}}});
 }
 
+static const char stray[] = LOG_KEY "/0000000000000001.0000000000000000";
+
+/* Another program uses many revisions before the first checkpoint, and the cluster never compacts. */
+static void the_first_trim_reaches_the_first_entry(void)
+{
+	store_plant(stray);
+	for (int i = 0; i < 5000; i++)
+		store_plant("other/busy");
+	checkpoints_pass(20);
+	expect(!store_get(stray).version);
+	key_delete("other/busy");
+}
+
 /* etcd visits all deleted keys of a range, so a deletion reaches far back only after a compaction. */
 static void a_trim_stays_short_until_a_compaction(void)
 {
-	const char *stray = LOG_KEY "/0000000000000001.0000000000000000";
-
 	etcd_fill(0);
 	checkpoints_pass(1);
 	store_plant(stray);
@@ -168,6 +179,7 @@ static void compactions_spare_other_programs(void)
 {
 	static const char *const others[] = {"/registry/pods", "lokt", "lokt0", "other/config"};
 
+	the_first_trim_reaches_the_first_entry();
 	a_compaction_spares_the_last_seconds();
 	etcd_fill(33);
 	a_compaction_hurries();
@@ -182,8 +194,8 @@ static void compactions_spare_other_programs(void)
 	etcd_fill(55);
 	a_compaction_spares_the_last_seconds();
 	etcd_fill(50);
-	etcd_grows_to(
-		65); /* at this rate, writes would be refused before the five seconds are over */
+	/* At this rate, writes would be refused before the five seconds are over. */
+	etcd_grows_to(65);
 	a_compaction_hurries();
 	etcd_fill(80);
 	a_compaction_hurries();
