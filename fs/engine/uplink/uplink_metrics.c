@@ -34,7 +34,7 @@ static void own_write(const struct page *page, const struct cluster_figures *fig
 	metric(page, "cluster_deadline_seconds",
 		"Time until this host loses its holds, unless it reaches etcd." OF_HOST,
 		figures->deadline_ms);
-	metric(page, "cluster_session_ttl_seconds", "The option session_ttl." OF_HOST,
+	metric(page, "cluster_session_ttl_seconds", "The session_ttl of the session." OF_HOST,
 		figures->ttl_ms);
 	metric(page, "cluster_sessions_lost_total",
 		"Times that this host lost its session and its holds." OF_HOST,

@@ -52,7 +52,7 @@ void bystanders_spare(const struct warden *warden, struct warden_effects *fx);
 /* Sends SIGKILL to the job, and schedules the next round. If guard is PID 1 and not about to exit, the first round
  * also pauses the whole container. Without that pause, a busy job under a CPU limit would starve the search for its
  * processes. A guard that is not PID 1 shares that limit with the job, so in a cluster's outage its kill may come too late,
- * if session_ttl is less than a minute. */
+ * if session_ttl is below its default of a minute. */
 void job_finish(struct warden *warden, struct warden_effects *fx);
 
 /* Records the processes that the last kill could not signal, and schedules the next SIGKILL. */
