@@ -125,6 +125,15 @@ uint64_t beat_counted_ns(const struct cluster *cluster)
 	return cluster->committer->beat.sure_ns;
 }
 
+/* Returns true if a job of this host holds a lock. The lease of `guard --grace` may be from an earlier session. */
+static bool has_holder(const struct machine *machine, const struct session *own)
+{
+	sessions_with(session, machine, BY_HOST, own->card.id)
+		if (host_has_holder(machine->engine, session->number))
+			return true;
+	return false;
+}
+
 /* Returns true if this host holds a lock, and has sent no keep-alive for HASTE_NS / SIGNS since `last_ns`. A virtual
  * machine whose clocks stood still in a pause may learn only from its next keep-alive that its session has ended, and its
  * jobs run beside the next holders until then. The search for a hold visits all of the host's waiters, so it too runs only
@@ -135,7 +144,7 @@ static bool holder_is_due(struct cluster *cluster, const struct session *own, ui
 
 	if (!is_due(cluster, MAX(last_ns, beat->holdless_ns) + HASTE_NS / SIGNS))
 		return false;
-	if (host_has_holder(cluster->machine->engine, own->number))
+	if (has_holder(cluster->machine, own))
 		return true;
 	beat->holdless_ns = cluster->now.boot_ns;
 	return is_due(cluster, beat->holdless_ns + HASTE_NS / SIGNS);

@@ -1,6 +1,7 @@
 /* Tests rules 38 to 41 in fs/cluster/README.md: the hosts that are not elders keep their sessions alive with beats. See
  * story.h. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "core/state/node.h"
 #include "fs/cluster/machine/machine.h"
@@ -98,6 +99,20 @@ static void a_holder_beats_often(void)
 	expect(signs_in_a_minute(4) <= 4);
 }
 
+/* The lease of `guard --grace` outlasts its session, and its job still runs in the next one. */
+static void a_job_with_a_lease_beats_often(void)
+{
+	struct request *lease = act_lease(on(4), "d@ttl=1h");
+
+	strcat(lease->label->text, ":grace-0123456789");
+	succeeds(lease);
+	expect(signs_in_a_minute(4) >= 17);
+	net.hosts[4].cut = world.now + 8 * TTL;
+	pass(10 * TTL);
+	all_serve();
+	expect(signs_in_a_minute(4) >= 17);
+}
+
 static void a_beat_keeps_a_session(void)
 {
 	const struct request *hold;
@@ -115,6 +130,7 @@ static void a_beat_keeps_a_session(void)
 	await(TTL, hold->lost);
 	a_beat_counts_from_its_sending();
 	a_holder_beats_often();
+	a_job_with_a_lease_beats_often();
 }
 
 /* The beat lands just before the deadline, and in some rounds after the last read of an elder. */
