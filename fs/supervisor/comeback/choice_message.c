@@ -171,7 +171,7 @@ void choice_message_absent(const struct options *options, const struct former_st
 	message(LOG_ERR,
 		"cannot mount at %s: its state directory %s %s, so locks that are still leased could be granted again; "
 		"if it is on a disk, mount that disk first, and if you have moved it, give its new place as state=. "
-		"To %s, add any other options and --boot to this: lokt mount %s -o %s",
+		"To %s, add the other options and flags that you use to this: lokt mount %s -o %s",
 		point, word_quote(words[1], left->path),
 		left->empty ? "is missing or empty"
 			    : "has another log than the last mount left there",

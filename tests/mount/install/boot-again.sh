@@ -65,7 +65,7 @@ unit_is enabled
 # ---- a second unmount forgets, and a mount without --boot gets none ----
 for named in /mnt/lokt ''; do
 	root 3 "lokt mount --boot /mnt/lokt; lokt unmount /mnt/lokt; lokt unmount $named"
-	told "no longer makes it start at boot"
+	told "no longer makes /mnt/lokt start at boot"
 done
 root 0 'lokt mount /mnt/lokt; lokt unmount /mnt/lokt; ls /mnt/lokt; lokt mount /mnt/lokt'
 refute "a word about the boot or the links: $(<said)" grep -E 'boot|^run' said

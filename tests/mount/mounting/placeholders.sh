@@ -54,6 +54,7 @@ rm $point/files
 code 0 mount
 code 0 unmount --force
 code 3 unmount
+told "the links that protected $point are removed"
 same "what stays after a second unmount without DIR" "" "$(ls -A $point)"
 
 # ---- an ordinary unmount removes them, also a user's ----

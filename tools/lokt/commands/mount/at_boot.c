@@ -125,7 +125,7 @@ void boot_note_update(const char *point, enum boot_end end)
 		ARGV("loktfs", "--options", point), options, sizeof(options), RECALL_MS);
 	if (end != BOOT_OWN_DISABLED && end != BOOT_UNIT_DISABLED) {
 		if (note_remove(point, options))
-			puts("The next lokt mount no longer makes it start at boot.");
+			say_result("The next lokt mount no longer makes %s start at boot.", point);
 	} else if (!setup_is_in_fstab(point) && note_write(point, options)) {
 		puts("It no longer starts at boot, until lokt mount brings back the same state.");
 	} else {

@@ -51,7 +51,8 @@ static void default_clear(void)
 	if (!ended && !setup_default_point(point))
 		return;
 	path_resolve(real, ended ? ended : point);
-	placeholders_remove(real);
+	if (placeholders_remove(real))
+		say("the links that protected %s are removed", real);
 	boot_note_update(real, BOOT_UNCHANGED);
 }
 
