@@ -126,8 +126,9 @@ def comes_back(who: str, point: str, lease_minutes: int) -> None:
 
 
 def loss_is_noticed() -> None:
-    """The sample lacks the state directory of this mount."""
-    sh("lokt mount /mnt/lost")
+    """The sample lacks the state directory of this mount. Its note must still name it, so that a plain mount is refused."""
+    sh("lokt mount /mnt/lost", 1)
+    sh("lokt mount /mnt/lost -o state=/mnt/lost.state")
     same("a lost state", [{"detail": "state-missing"}], events("token-jump", point="lost")["token-jump"])
     same("its tokens jump", True, load("lost/status.json")["log"]["next_token"] > LOSS_JUMP)
     same("its mark", True, os.path.islink("lost.state/lost"))
