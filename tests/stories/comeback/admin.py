@@ -17,6 +17,8 @@ class Admin:
         self.edited = ''  # the options in override.conf
         self.began = 0.0  # the time of the step's start, for the journal
         self.leases = 0
+        self.copied: dict[str, str] = {}  # for each state directory, the last lease in its copy
+        self.undone: dict[str, str] = {}  # for a lease that a restore has removed, the last one of that copy
         self.returns = 0  # how many warnings were followed
 
     def options(self, words: list[str]) -> str:
@@ -120,6 +122,7 @@ class Admin:
         if self.last and self.last.state.exists():
             ask('rm', '-rf', f'{self.last.state}.bak')
             self.machine.run(f'cp -r {self.last.state} {self.last.state}.bak')
+            self.copied[str(self.last.state)] = self.last.lease
             self.look()
 
     def do_restore(self, _: list[str]) -> None:
@@ -127,6 +130,7 @@ class Admin:
         if self.last and not self.last.cluster and os.path.exists(f'{self.last.state}.bak'):
             self.machine.run(f'rm -rf {self.last.state}')
             self.machine.run(f'cp -a {self.last.state}.bak {self.last.state}')
+            self.undone[self.last.lease] = self.copied[str(self.last.state)]
 
     def service_see(self) -> tuple[Service, list[str]] | None:
         """Plants a new lease. Returns the service and all its leases, or None if no mount serves."""
@@ -180,6 +184,7 @@ class Admin:
             start = f'systemctl start {machine.unit}'
         machine.run(start)
         seen = self.service_see()
+        last.lease = self.undone.get(last.lease, last.lease)
         if not seen or not rules.is_same(last, *seen):
             raise Wrong(f"rule 2: the warning's command does not return to {last.state}")
         self.last = seen[0]

@@ -6,6 +6,7 @@ test('comeback-with-systemd', bash, kwargs: comeback, args: [files('run'), '--sy
   '--story', 'mount state=disk --boot; stop; mount state=other full; mount state=other ^C^C; mount state=file ^C; restart',
   '--story', 'mount state=disk cluster; override ttl; restart',
   '--story', 'mount --boot; stop; mount TERM',
+  '--story', 'mount state=disk; stop; loktfs state=other; copy; restore; restart',
   '--story', 'mount state=disk --boot; retrying TERM; retrying state=other ^C^C; retrying state=other; retrying ttl full',
   '--story', 'mount; stop; mount state=other dead-etcd'])
 test('comeback-without-systemd', bash, kwargs: comeback, args: [files('run'), '--systemd', 'without',
