@@ -152,13 +152,14 @@ static bool is_left(
 	return facts->choice != STATE_BY_USER && !both_are(cluster, last->cluster);
 }
 
-/* Returns true if the noted directory was a cluster's host, and no longer is. */
+/* Returns true if the last mount was a cluster's host, but its state directory no longer has that membership. */
 static bool host_is_gone(const struct former_state *noted)
 {
 	return noted->cluster && noted->host == 0 && !noted->foreign;
 }
 
-/* Returns true if the mount must not start, because it would grant locks that the noted service may still have. */
+/* Returns true if the mount must not start, because it lacks the state or the cluster of the last mount at this mount point.
+ * It would then grant locks that may still be held there. */
 static bool is_refused(const struct choice_facts *facts)
 {
 	const struct former_state *noted = &facts->noted;
@@ -171,7 +172,8 @@ static bool is_refused(const struct choice_facts *facts)
 		return facts->unnamed && noted->cluster && !noted->foreign && !facts->cluster;
 	if (!noted->cluster)
 		return noted->chosen && (noted->empty || noted->replaced);
-	/* A host loses nothing if it joins again, with cluster= or with the saved options of another directory. */
+	/* A cluster's locks are in etcd, so a host without its state may start as long as it joins again. It does so if it is
+	 * given cluster=, or if the search has found another directory of the same cluster. */
 	return host_is_gone(noted) && !facts->cluster &&
 		!(facts->latest.host && both_are(facts->latest.cluster, noted->cluster));
 }

@@ -77,7 +77,8 @@ enum boot_end boot_remove(const char *point)
 	return stopped ? BOOT_STOPPED : BOOT_UNCHANGED;
 }
 
-/* Writes the path of the note in the state directory of `options`. Returns false if they name none, or another user's. */
+/* Writes the path of the file that remembers --boot, in the state directory that `options` name. Returns false if they name no
+ * state directory, or one of another user. */
 static bool note_locate(char path[PATH_MAX], const char *options)
 {
 	struct stat lock;
@@ -109,7 +110,7 @@ bool boot_is_noted(const char *point, const char *options)
 	return noted;
 }
 
-/* Returns true if there was a note for `point`. */
+/* Removes the file that remembers --boot, if it is about the mount at `point`. Returns true if it has removed the file. */
 static bool note_remove(const char *point, const char *options)
 {
 	char path[PATH_MAX];
