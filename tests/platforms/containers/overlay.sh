@@ -109,7 +109,7 @@ same "what stays on the nodes" "" "$(find node*/var/lib/lokt -name node -o -name
 if [ "$count" != 1 ]; then
 	volumes_add
 	follow secret.sh
-	follow 'lokt import'
+	follow 'import - <lokt.json'
 	await "the workloads that stayed" waiting worker 1
 fi
 check "a job of the user's stays" kubectl -n jobs get job/now
