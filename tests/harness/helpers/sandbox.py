@@ -5,6 +5,7 @@
     sandbox.py confined FOLDER COMMAND…   it may open no file below FOLDER, as under SELinux on a FUSE mount
     sandbox.py seccomp CALL COMMAND…      the system call with this number kills it, as under systemd's SystemCallFilter=
     sandbox.py eperm CALL COMMAND…        that call fails with EPERM, as under SystemCallErrorNumber=EPERM
+    sandbox.py enotty CALL COMMAND…       that call fails with ENOTTY, as an ioctl that a sandbox does not pass on
 
 Exit: that of the command · 77 the kernel lacks the restriction.
 """
@@ -57,7 +58,11 @@ def eperm(call):
     return call_filter(call, RET_ERRNO | errno.EPERM)
 
 
+def enotty(call):
+    return call_filter(call, RET_ERRNO | errno.ENOTTY)
+
+
 libc.prctl(PR_SET_NO_NEW_PRIVS, *map(ctypes.c_ulong, (1, 0, 0, 0)))
-if {"landlock": landlock, "confined": confined, "seccomp": seccomp, "eperm": eperm}[sys.argv[1]](sys.argv[2]) != 0:
+if {"landlock": landlock, "confined": confined, "seccomp": seccomp, "eperm": eperm, "enotty": enotty}[sys.argv[1]](sys.argv[2]) != 0:
     sys.exit(77)
 os.execvp(sys.argv[3], sys.argv[3:])

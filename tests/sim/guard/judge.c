@@ -154,8 +154,8 @@ static void delay_judge(void)
 static bool owes_early(void)
 {
 	const struct plan *plan = &world.plan;
-	const bool ready = !plan->old_daemon && plan->lag_ms <= 10 && !plan->queue_ms &&
-		!fault_lasts(plan->incidents[0].fault);
+	const bool ready =
+		plan->lag_ms <= 10 && !plan->queue_ms && !fault_lasts(plan->incidents[0].fault);
 
 	return ready && service.early == OUTCOME_NONE && plan->holding != BY_SUBLEASE &&
 		!is_alive(COMMAND) && job_works() && is_alive(WARDEN) && !plan->container &&

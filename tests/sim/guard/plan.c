@@ -108,7 +108,7 @@ static void gentle_draw(struct plan *plan, int64_t span)
 /* A cluster's server is busy. It is then restarted, and either loads for long or is silent for a moment. */
 static void busy_draw(struct plan *plan, int64_t span)
 {
-	plan->old_daemon = false;
+	plan->no_ioctls = false;
 	plan->queue_ms = 1 + draw(span * 3 / 100);
 	plan->incidents[0] = draw(2) ? incident_make(FAULT_LOAD, draw(2 * span), 1 + draw(2 * span))
 				     : incident_make(FAULT_HANG, draw(2 * span), span / 20);
@@ -167,12 +167,12 @@ void plan_draw(void)
 	flags_draw(plan, span_ms(plan));
 	job_draw(plan, span_ms(plan));
 	plan->gentle = draw(4) == 0;
-	plan->old_daemon = draw(2);
+	plan->no_ioctls = draw(2);
 	if (plan->gentle && plan->holding == BY_CLUSTER_HOLD && draw(2))
 		busy_draw(plan, span_ms(plan));
 	else
 		(plan->gentle ? gentle_draw : rough_draw)(plan, span_ms(plan));
-	tell("queue %" PRId64 ", old daemon %d", plan->queue_ms, plan->old_daemon);
+	tell("queue %" PRId64 ", no ioctls %d", plan->queue_ms, plan->no_ioctls);
 	tell("holding %d, TTL %" PRId64 ", session %" PRId64 ", lag %" PRId64 ", gentle %d",
 		(int)plan->holding, plan->ttl_ms, plan->session_ms, plan->lag_ms, plan->gentle);
 	tell("--on-lost %d, --kill-after %" PRId64 ", --max-time %" PRId64 ", --close %d",

@@ -243,7 +243,7 @@ int hold_term(
 
 		return err ? err : ENOTTY;
 	}
-	if (world.plan.old_daemon)
+	if (world.plan.no_ioctls)
 		return ENOTTY;
 	int err = hold_check(BY_PATH);
 	const int64_t term_ms = asked_ms + session_left_ms();
@@ -282,8 +282,6 @@ int hold_report_closed(
 	const struct hold *hold, const struct mount *mount, const char *name, uint32_t outcome)
 {
 	demand(!fd_is_open(FD_HOLD), "the hold is reported as closed, but a process has it");
-	if (world.plan.old_daemon)
-		return call_end("the last close", call_begin(BY_PATH) ? ENOENT : EINVAL);
 	const int err = hold_check(BY_PATH);
 
 	if (err == 0) {
@@ -298,8 +296,6 @@ int hold_report_early(
 	const struct hold *hold, const struct mount *mount, const char *name, uint32_t outcome)
 {
 	judge_early(outcome);
-	if (world.plan.old_daemon)
-		return call_end("the early outcome", call_begin(BY_PATH) ? ENOENT : EINVAL);
 	while (fault_lasts(FAULT_LOAD))
 		task_wait(NO_TIME);
 	const int err = hold_check(COMMITTED);
@@ -322,18 +318,18 @@ void hold_drop(struct hold *hold)
 int lease_call_show(
 	struct lease *lease, const struct mount *mount, const char *names, const char *label)
 {
-	return world.plan.old_daemon ? ENOTTY : lease_open(lease, mount, names, label);
+	return world.plan.no_ioctls ? ENOTTY : lease_open(lease, mount, names, label);
 }
 
 int lease_call_renew(
 	const struct mount *mount, const char *names, const char *label, int64_t ttl_ms)
 {
-	return world.plan.old_daemon ? ENOTTY : renewal(BY_PATH);
+	return world.plan.no_ioctls ? ENOTTY : renewal(BY_PATH);
 }
 
 int lease_call_confirm(const struct mount *mount, const char *names, const char *label)
 {
-	return world.plan.old_daemon ? ENOTTY : call_end("a confirmation", hold_check(COMMITTED));
+	return world.plan.no_ioctls ? ENOTTY : call_end("a confirmation", hold_check(COMMITTED));
 }
 
 int lease_look(const struct mount *mount, const char *name, const char *label)
@@ -388,7 +384,7 @@ bool reenter_find(struct duty *duty, char slots[SLOTS_TEXT], bool lease)
 /* All mounts of a run have the same log. */
 int64_t mount_started_ms(const struct mount *mount)
 {
-	return !world.plan.old_daemon;
+	return !world.plan.no_ioctls;
 }
 
 int sim_ioctl(void)

@@ -102,8 +102,8 @@ struct plan {
 	/* How long each FUSE request waits because the server is busy. One call to the mount may need several
 	 * requests. */
 	int64_t queue_ms;
-	/* The daemon is an old one, which lacks TERM_IOCTL and cannot log an outcome before the release. */
-	bool old_daemon;
+	/* A sandbox answers each ioctl with ENOTTY. */
+	bool no_ioctls;
 	/* The planned faults: at most one outage, and one other fault. */
 	struct incident incidents[2];
 };
