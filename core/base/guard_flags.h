@@ -5,8 +5,8 @@
 #define CORE_GUARD_FLAGS_H
 
 /* `lokt guard` opens a lock with both of these open(2) flags, to promise that it will report how its job ends. No other
- * program passes both. They do not affect the descriptor, and a daemon before version 0.6.0 ignores them. Note that
- * GUARD_FLAGS | O_NONBLOCK contains IDLE_FLAGS of idle.h. */
+ * program passes both. They do not affect the descriptor. Note that GUARD_FLAGS | O_NONBLOCK
+ * contains IDLE_FLAGS of idle.h. */
 #define GUARD_FLAGS (O_DSYNC | O_ASYNC)
 
 #endif

@@ -8,9 +8,4 @@
  * logs nothing. O_ASYNC has no other effect in an open. */
 #define IDLE_FLAGS (O_NONBLOCK | O_ASYNC)
 
-/* A daemon shows that it supports IDLE_FLAGS by adding this many nanoseconds to the access time of status.json and
- * similar files, which is otherwise in whole milliseconds. Clients stat status.json anyway, so the check is free. A
- * daemon before version 0.5.0 would see only O_NONBLOCK in those flags, and log a denial. */
-#define IDLE_MARK_NS 1
-
 #endif

@@ -12,7 +12,7 @@ struct text {
 	char *data; /* owned; not terminated */
 	size_t len, room;
 	bool failed; /* an allocation failed: what is here is not all of it */
-	bool narrow; /* strings are escaped as by version 0.2.0, see letter_len() */
+	bool narrow; /* strings are escaped as under rules 1 and 2, see letter_len() */
 };
 
 void text_finish(struct text *text);

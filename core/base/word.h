@@ -16,7 +16,7 @@
 bool letter_is_safe(int32_t code);
 
 /* Returns the length in bytes of the UTF-8 character at `c`, or 0 if letter_is_safe() rejects it. If `narrow` is true,
- * also rejects U+2000 to U+207F, as version 0.2.0 did. */
+ * also rejects U+2000 to U+207F, as the stored data of rules 1 and 2 needs. */
 size_t letter_len(const unsigned char *c, bool narrow);
 
 /* Returns true if `text` has only printable ASCII, and characters that letter_is_safe() accepts. */

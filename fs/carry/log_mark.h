@@ -29,7 +29,7 @@ struct debt {
 #define BACKLOG_SEAMS 32
 
 /* In a cluster: the newest lines of this host's copy of the audit log. It lies in the place of struct debt, which a cluster does
- * not use. All numbers are offsets in that log. An older server leaves it all zeros, which is empty. */
+ * not use. All numbers are offsets in that log. If it is all zeros, it is empty. */
 struct backlog {
 	uint64_t kept;    /* the ring has the bytes from here on */
 	uint64_t written; /* the disk has those before this one, and perhaps more */

@@ -38,8 +38,7 @@ struct spool_block {
 
 /* The part of the spool that lies in shared memory. If all its bytes are zero, the spool is empty. */
 struct spool_shared {
-	/* Equals carry_head::server_start_ns if the spool has every unanswered request. An older server without a spool
-	 * updates only server_start_ns, so the next server sees that requests are missing. */
+	/* Equals carry_head::server_start_ns if the spool has every unanswered request. */
 	uint64_t keeper;
 	uint32_t used; /* the offset in `intake` at which the next request is read */
 	uint32_t last; /* the highest index in `blocks` that was ever in use */

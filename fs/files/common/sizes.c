@@ -5,8 +5,7 @@
 #include "fs/system/fuse/wire.h"
 #include "handle.h"
 
-/* Returns the inode of an open generated file, or NULL. status.json and metrics have no such inode if the kernel
- * still knows them from an earlier version of the server. */
+/* Returns the inode of an open generated file, or NULL. */
 static struct inode *inode_opened(const struct daemon *daemon, const struct handle *handle)
 {
 	return handle->file ? inode_find(&daemon->inodes, handle->file->inode) : NULL;

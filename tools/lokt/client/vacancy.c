@@ -1,5 +1,5 @@
 /* See vacancy.h. The status looks the same whether a hold's job has ended or the daemon cannot see its process, so this file
- * asks the daemon with an ioctl. Daemons up to 0.6.0 lack that ioctl. With them, it waits only if the daemon has just
+ * asks the daemon with an ioctl. Where a sandbox forbids ioctls, it waits only if the daemon has just
  * started, and only for a limited time. */
 #include "vacancy.h"
 
@@ -16,7 +16,7 @@
 #include "client/mount/mount.h"
 
 #define NAP_MS 20
-/* How long to wait for an old daemon. That daemon keeps the holds of ended jobs for a second; the rest is a margin. */
+/* How long to wait without the ioctl. The daemon keeps the holds of ended jobs for a second; the rest is a margin. */
 #define AWAIT_MS 2000
 /* A daemon counts as just started for this long, because it replays its log before it begins to drop holds. */
 #define YOUNG_MS 30000

@@ -64,8 +64,7 @@ void known_add(struct known *known, const char *name)
 		name_insert(known, name);
 }
 
-/* Adds up to SOURCE_NAMES names from a folder of the mount. A missing folder is ignored, since an older daemon has no
- * jobs/. */
+/* Adds up to SOURCE_NAMES names from a folder of the mount. A folder that cannot be read is ignored. */
 static void folder_add(struct known *known, const struct mount *mount, const char *folder)
 {
 	char path[PATH_MAX];

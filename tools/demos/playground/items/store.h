@@ -31,7 +31,7 @@ void store_write(struct pendings *queue, struct pendings *finished);
  * continue meanwhile. Errors are ignored, since the next compaction makes up for them. Only one thread may call it. */
 void store_compact(size_t slack);
 
-/* Removes the database logs that Lokt 0.1.0 has left behind. Fails with EBADF until another call has opened the current
+/* Removes the 16 database logs that migrate() has read. Fails with EBADF until another call has opened the current
  * database log. */
 int store_tidy(void);
 

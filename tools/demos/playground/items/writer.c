@@ -81,7 +81,7 @@ static void *writer_main(void *unused)
 	return unused;
 }
 
-/* Runs the thread that compacts the database log, and removes the logs of Lokt 0.1.0. A node with a higher id lets the
+/* Runs the thread that compacts the database log, and removes the logs that were migrated. A node with a higher id lets the
  * log grow more first, so only one node compacts, unless that node is down or too slow. */
 static void *compactor_main(void *node)
 {

@@ -78,7 +78,7 @@ struct board {
 	struct board_run run;
 	uint32_t address; /* the IPv4 address given with --listen, or 0 */
 	bool auth;
-	/* False while the running nodes are from Lokt 0.1.0, which keeps the items in 16 logs. */
+	/* False while nodes run that keep the items in 16 logs; see items/migrate.h. */
 	bool one_log;
 };
 

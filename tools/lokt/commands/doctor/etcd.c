@@ -161,13 +161,13 @@ static void history_check(struct doctor *doctor, const cJSON *cluster)
 		return;
 	if (json_is(cluster, "name", name)) {
 		doctor_add(doctor, LEVEL_WARN, "history",
-			"keep etcd's auto-compaction off until all its hosts are upgraded and this warning is gone",
-			"%s still has its log in etcd's history, as an older loktfs needs it",
+			"keep etcd's auto-compaction off until this warning is gone",
+			"%s still has its log in etcd's history, where an older loktfs kept it",
 			name);
 		return;
 	}
 	snprintf(todo, sizeof(todo),
-		"upgrade its hosts, or mount it with this loktfs until this warning is gone; "
+		"mount it with this loktfs until this warning is gone; "
 		"if it is unused, delete it: etcdctl del --prefix lokt/%s/ && etcdctl del lokt/@checkpoints/%s",
 		name, name);
 	doctor_add(doctor, LEVEL_WARN, "history", todo,

@@ -77,8 +77,8 @@ static struct deadlines hold_deadlines(const struct hold *hold)
 static int orphan_look(struct watchdog *watchdog)
 {
 	const struct mount *mount = &watchdog->mount;
-	/* Outside a cluster, ENOTTY means that the hold exists. A daemon without TERM_IOCTL also returns ENOTTY, but
-	 * `checked_mount_ms` stays 0 for such a daemon. */
+	/* Outside a cluster, ENOTTY means that the hold exists. A sandbox that forbids ioctls may also return ENOTTY,
+	 * but `checked_mount_ms` stays 0 there. */
 	const bool held = watchdog->checked_mount_ms &&
 		hold_term(&watchdog->hold, mount, watchdog->name, &(int64_t){0}) == ENOTTY;
 	/* Read the start time after hold_term(), to detect an answer from a newer mount. Read it before the status, so that
@@ -112,7 +112,7 @@ static int look(struct watchdog *watchdog)
 }
 
 /* Checks that the hold exists, and sets `*until_ms` to the deadline of the host's session. If TERM_IOCTL fails, as
- * on an old daemon, this reads the deadline from the status and then checks the hold. That order proves that the
+ * in a sandbox, this reads the deadline from the status and then checks the hold. That order proves that the
  * deadline belongs to the hold's session, and not to a later one. Returns as look() does. */
 static int term_read(struct watchdog *watchdog, int64_t *until_ms)
 {

@@ -17,7 +17,7 @@
 #define SIBLINGS_MS 1000
 
 /* Tells the daemon the job's outcome, and that the hold's last descriptor is closed. The kernel does not report that
- * close to the daemon of a later mount. A daemon up to 0.6.0 refuses the report. */
+ * close to the daemon of a later mount. */
 static void last_close_report(struct watchdog *watchdog)
 {
 	if (watchdog->outcome != OUTCOME_NONE &&

@@ -8,16 +8,14 @@
 
 #define RETRY_MS 250
 
-/* Asks the daemon once to log the early outcome. Returns false if that failed and a retry may succeed. A daemon or
- * cluster that is too old refuses for good, and learns the outcome when the hold ends. */
+/* Asks the daemon once to log the early outcome. Returns false if that failed and a retry may succeed. */
 static bool attempt(const struct early *early)
 {
 	const struct watchdog *watchdog = early->watchdog;
 	const int err = hold_report_early(
 		&early->duty->hold, &watchdog->mount, watchdog->name, early->outcome);
 
-	return err == 0 || err == ESTALE || err == EPERM || err == EINVAL || err == EOPNOTSUPP ||
-		err == EROFS;
+	return err == 0 || err == ESTALE || err == EPERM || err == EINVAL || err == EROFS;
 }
 
 static void *early_run(void *data)

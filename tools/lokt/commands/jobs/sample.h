@@ -22,7 +22,7 @@ struct sample {
 };
 
 /* Finds the mount, and reads its status and job records. `where` is the value of --mount. Returns false, after a message,
- * if the mount is down, stuck, loading or too old. If the mount is only cut off from its cluster or grants no locks, it
+ * if the mount is down, stuck or loading. If the mount is only cut off from its cluster or grants no locks, it
  * prints a message and returns true. Call sample_finish() in either case. */
 bool sample_take(struct sample *sample, const char *where);
 

@@ -106,18 +106,15 @@ static void ack_advise(
 		advice_add(advice, does, "lokt jobs --ack %s", row->name);
 }
 
-void trouble_advise(const struct trouble *trouble, struct advice *advice,
-	const struct reasons *reasons, const struct mount *mount)
+void trouble_advise(
+	const struct trouble *trouble, struct advice *advice, const struct reasons *reasons)
 {
 	const struct job_rows *rows = &trouble->rows;
-	char why[RECORDS_TEXT];
 
 	if (rows->count == 0)
 		return;
-	const bool acks = !records_lack_acks(why, mount);
-
 	advice_add(advice, "shows its last runs and refusals", "lokt stats %s", rows->all->name);
-	for (size_t i = 0; acks && i < rows->count; i++)
+	for (size_t i = 0; i < rows->count; i++)
 		if (!rows->all[i].lost) /* --ack cannot end that trouble */
 			ack_advise(&rows->all[i], advice, reasons);
 	for (size_t i = 0; i < rows->count; i++)

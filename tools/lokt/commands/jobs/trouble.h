@@ -28,7 +28,7 @@ void trouble_print(const struct trouble *trouble);
 
 /* Adds to `advice` the commands that the user may want to run next: to see the job's runs, to acknowledge its trouble, or
  * to stop watching a job that no longer starts. All rows of `trouble` must have the same lock name. */
-void trouble_advise(const struct trouble *trouble, struct advice *advice,
-	const struct reasons *reasons, const struct mount *mount);
+void trouble_advise(
+	const struct trouble *trouble, struct advice *advice, const struct reasons *reasons);
 
 #endif

@@ -6,8 +6,8 @@
 #include "core/base/word.h"
 
 /* Writes a JSON string member whose value may contain any bytes. Unsafe bytes are percent-encoded, so the result is
- * valid UTF-8 that any JSON tool preserves. U+2000 to U+207F are encoded too, since version 0.2.0 would otherwise
- * compute a different checksum. */
+ * valid UTF-8 that any JSON tool preserves. U+2000 to U+207F are encoded too, since the checksum of a stored
+ * export covers them in that form. */
 static void bytes_write(struct text *text, const char *key, const char *bytes)
 {
 	text_key(text, key);

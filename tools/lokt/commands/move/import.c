@@ -155,20 +155,6 @@ static void watch_report(const struct watch *watch)
 	say("the watch %s of %s is left out: the mount has one of its own", watch->name, user);
 }
 
-/* Warns if the failed or overdue state of jobs was not imported. A mount that is too old for `lokt jobs --ack` accepts
- * a watch, but drops that state. */
-static void trouble_report(const struct transfer_mount *transfer, const struct archive *archive)
-{
-	size_t count = archive->declared_watches.count;
-	char why[RECORDS_TEXT];
-
-	for (size_t i = 0; i < archive->watches.count; i++)
-		count += watch_trouble_is_set(&archive->watches.at[i].trouble);
-	if (count > 0 && records_lack_acks(why, &transfer->mount))
-		say("the trouble of %zu failed or overdue job%s is left out: %s", count,
-			str_plural((int64_t)count), why);
-}
-
 static void import_report(const struct archive *archive)
 {
 	char counts[128];
@@ -205,7 +191,6 @@ static int import_run(const struct transfer_mount *transfer, struct archive *arc
 		say("the import is incomplete; remove the cause, and run it again");
 		return CODE_ERROR;
 	}
-	trouble_report(transfer, archive);
 	import_report(archive);
 	return output_end(CODE_OK);
 }

@@ -12,7 +12,7 @@ struct transfer_mount {
 	int renew, files, declared;
 	/* The mount's status.json, parsed without altering any bytes in its strings; owned. */
 	cJSON *status;
-	cJSON *jobs; /* the mount's jobs.json, or NULL if the daemon is too old to have it; owned */
+	cJSON *jobs; /* the mount's jobs.json; owned */
 };
 
 /* transfer_mount.c */
