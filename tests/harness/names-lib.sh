@@ -3,15 +3,14 @@
 
 need python3
 
-# look_up FIRST COUNT [FORMS]: looks up so many names once each, in turn in each folder whose names exist without a lock.
-# 0.1.0 has only the first three of the four forms.
+# look_up FIRST COUNT: looks up so many names once each, in turn in each folder whose names exist without a lock.
 look_up() {
-	python3 -S - "$M" "$1" "$2" "${3:-4}" <<'END' || fail "a look-up failed"
+	python3 -S - "$M" "$1" "$2" <<'END' || fail "a look-up failed"
 import os, sys
 os.chdir(sys.argv[1])
 forms = "locks/order-%d", "status/order-%d.json", "locks/" + "long" * 12 + "-%d", "leases/order-%d@timeout=1s"
 for i in range(int(sys.argv[2]), int(sys.argv[2]) + int(sys.argv[3])):
-    os.close(os.open(forms[i % int(sys.argv[4])] % i, os.O_PATH))
+    os.close(os.open(forms[i % len(forms)] % i, os.O_PATH))
 END
 }
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds loktfs and lokt of a release from git history, and prints the directory that has them.
 #
-#	old=$(tests/promises/build-release.sh 0.14.0) || { code=$?; echo "$old"; exit $code; }
+#	old=$(tests/promises/build-release.sh VERSION) || { code=$?; echo "$old"; exit $code; }
 #
 # The directory is release-VERSION in LOKT_BUILD (build/ in the tree when unset). The first call builds it, without
 # optimisation. Calls that come meanwhile wait for that build.

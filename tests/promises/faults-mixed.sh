@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Upgrades five hosts from an earlier release one by one while faults are injected, and checks the recorded run for
+# Upgrades five hosts from the last release one by one while faults are injected, and checks the recorded run for
 # violations.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1

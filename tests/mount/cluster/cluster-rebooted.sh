@@ -1,11 +1,10 @@
 #!/usr/bin/env bash
 # suites: once extra
 # After a power cut, the lease of a dead `guard --grace` job stays, but every view says that its run is lost. A restart of only the
-# daemon, and another machine with the same name, raise no such alarm. 0.13.0 is the third host, and a client too.
+# daemon, and another machine with the same name, raise no such alarm.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 own_mounts
-old=$("$lib_tree/tests/promises/build-release.sh" 0.13.0) || { code=$? && echo "$old" && exit $code; }
 
 # boot: the next daemon starts in a new boot.
 boot() {
@@ -41,7 +40,6 @@ calm() {
 boots=0
 etcd_start 1
 boot && host_start b
-boot && LOKTFS=$old/loktfs host_start old
 boot && host_start a session_ttl=5s
 code 3 guard nightly --overdue-after 26h -- sh -c 'exit 3'
 code 0 jobs --ack nightly
@@ -87,13 +85,6 @@ told "its host has rebooted"
 code 0 status nightly
 told "its host has rebooted"
 
-LOKT=$old/lokt code 2 jobs --trouble
-told nightly
-on old
-catch_up old
-same "the lease on an older host" lease "$(status nightly .holder.kind)"
-code 0 jobs nightly
-
 on a
 token=$(status nightly .holder.token)
 "$LOKT" why nightly >said
@@ -114,4 +105,4 @@ code 0 $advice
 code 2 jobs --trouble
 code 0 jobs --ack nightly
 code 0 jobs --trouble
-for host in b old; do at $host && lokt_stop; done
+at b && lokt_stop

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # suites: once extra long
-# A session that 0.14.0 began with its default TTL of 10 s keeps that TTL after an upgrade in place. So if the host is cut off
+# A session that the last release began with its default TTL of 10 s keeps that TTL after an upgrade in place. So if the host is cut off
 # while it loads the state, its job is dead before another host gets the lock. The host's next session has the new default.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1

@@ -55,7 +55,7 @@ if unshare -m true 2>/dev/null; then
 	told "replace this container"
 fi
 
-# Versions are ordered by their numbers, so 0.9.99 comes before 0.10.0.
+# Versions are ordered by their numbers, so 9 comes before 10.
 sed "s/${version//./[.]}/0.9.99/g" "$LOKTFS" >other/older && chmod +x other/older
 check "the way back" other/older --upgrade "$M"
 lokt_started

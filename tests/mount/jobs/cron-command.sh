@@ -24,7 +24,7 @@ becomes() {
 }
 
 # sections_exist: the notes cite a section, and each is in the page that they name. lokt-jobs(7) must name the sections of
-# lokt-cron(7) too, because the notes of 0.11.0 send their readers there.
+# lokt-cron(7) too, because the comments in converted crontabs send their readers there.
 sections_exist() {
 	local page section
 	sed -n 's/.* see "\(.*\)" in \(lokt-[a-z]*\)(7)$/\2.7 \1/p' said >cited

@@ -32,7 +32,7 @@ sets $minute "lokt: bills: --overdue-after 1M is 60 s; $advice" declare bills 1M
 sets $minute "" declare bills 1M --description monthly
 sets $((32 * day)) "" declare bills 1mo
 sets $((32 * day)) "" guard bills 1M -- true
-check "lokt writes days, which an older daemon knows" test -e "$M/declared/bills@overdue=32d"
+check "lokt writes days" test -e "$M/declared/bills@overdue=32d"
 
 check "a declaration by hand" touch "$M/declared/taxes@overdue=1y"
 check "a request by hand" cat "$L/plain@overdue=1mo" >/dev/null

@@ -65,7 +65,7 @@ planted() {
 	LOKT_PLANT=rights caught 1 'VIOLATION: stranger: it was granted' --build planted --recipes guard --only kill-server
 }
 
-# releases: it catches the faults of 0.1.0, 0.2.0 and 0.3.0.
+# releases: it catches the faults that early releases had.
 releases() {
 	# This run mostly waits for its faults to end, so the others run meanwhile.
 	release 0.2.0

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: checked
-# Jobs that name no mount choose theirs as in 0.6.0. They use the only one in silence, whatever came before, and they
-# refuse to guess between two. Each scene is a habit that another rule of choosing would break.
+# Jobs that name no mount use the only one in silence, whatever came before, and they refuse to guess between two.
+# Each scene is a habit that another rule of choosing would break.
 # shellcheck disable=SC2128 # own is the path from home-lib.sh, and not a library's local array
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/home-lib.sh" || exit 1

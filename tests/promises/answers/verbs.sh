@@ -35,8 +35,7 @@ freed() {
 	shows "$1" '.holder == null'
 }
 
-# reported NAME: waits until the log has the outcome of a command whose children keep the lock. 0.5.0 logs none.
+# reported NAME: waits until the log has the outcome of a command whose children keep the lock.
 reported() {
-	[[ $(lokt --version) != *' 0.5.0'* ]] || return 0
 	until grep -q "\"event\":\"outcome\",\"name\":\"$1\"" "$M/audit.jsonl"; do sleep 0.05; done
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks that the board's random test (./run) detects bugs. On the release 0.5.0, each event listed below must make it
+# Checks that the board's random test (./run) detects bugs. On a release with known faults, each event listed below must make it
 # find a wrong verdict on the board, while ordinary events alone must not.
 set -u
 here=$(dirname "$0")
