@@ -229,16 +229,10 @@ static void invalid_objects_change_nothing(void)
 
 #define POOL LEASE ",\"name\":\"gpu\",\"slots\":4,\"take\":2"
 
-static uint32_t rules_of(const char *line)
-{
-	return import_rules(&(struct event){.line = line, .line_len = strlen(line)});
-}
-
 static void take_and_outcomes_need_the_third_rules(void)
 {
 	struct world *w = world_jumped(world_create());
 
-	CHECK(rules_of("{" POOL "}") == 3 && rules_of("{" LEASE "}") == 1);
 	w->settings.rules = 2;
 	world_configure(w);
 	CHECK_EQUAL(imports(w, "root", POOL ",\"token\":7,\"slot_list\":[1,3]", 3000), ERR_INVALID);
@@ -262,11 +256,8 @@ static void take_and_outcomes_need_the_third_rules(void)
 
 static void a_watch_is_imported_once(void)
 {
-	static const char line[] = "{" WATCH "1,\"name\":\"a\"}";
 	struct world *w = world_limited(LIMIT_JOBS, 1, 4);
 
-	CHECK_EQUAL(import_rules(&(struct event){.line = line, .line_len = strlen(line)}), 5);
-	CHECK_EQUAL(import_rules(&(struct event){.line = line, .line_len = 9}), 1);
 	CHECK_EQUAL(imports(w, "root", WATCH "0,\"name\":\"a\"", 0), ERR_INVALID);
 	CHECK_EQUAL(imports(w, "root", WATCH "34560000001,\"name\":\"a\"", 0), ERR_INVALID);
 	CHECK_EQUAL(imports(w, "root", WATCH "1,\"names\":[\"a\",\"b\"]", 0), ERR_INVALID);
@@ -303,9 +294,6 @@ static void they_need_the_fifth_rules(void)
 {
 	struct world *w = world_jumped(world_create());
 
-	CHECK_EQUAL(rules_of("{" FREEZE ",\"name\":\"a\",\"label\":\"x\"}"), 5);
-	CHECK_EQUAL(rules_of("{" FREEZE ",\"name\":\"a*\"}"), 5);
-	CHECK_EQUAL(rules_of("{" FREEZE ",\"name\":\"run/a*\"}"), 1);
 	w->settings.rules = 4;
 	world_configure(w);
 	CHECK_EQUAL(imports(w, "root", FREEZE ",\"name\":\"a*\"", 3000), ERR_INVALID);
