@@ -1,69 +1,121 @@
 #!/usr/bin/env bash
-# A live mount goes from the last release to this tree and back, and the release also takes over a mount that this tree
-# has started. Holders and waiters notice nothing.
+# Follows GOING BACK in lokt-upgrading(7) from this tree to the last release, under `set -e`. All that an export carries must
+# arrive, and tokens must grow. `single` does that for root and for an ordinary user, and `cluster` for two hosts.
+# There is no systemd here, so boot.sh and week.sh test the recipe with --boot.
 #
 #	going-back.sh single|cluster
 #
-# shellcheck disable=SC2034 # the libraries read LOKTFS
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
-[ "$1" = single ] || . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
-. "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
+export GOING_BACK=${1:-$GOING_BACK} # the test starts again in a namespace, without its arguments
+release=$(awk 'END { print $1 }' "$lib_tree/tests/promises/releases.txt")
+old=$("$lib_tree/tests/promises/build-release.sh" "$release") || { code=$? && echo "$old" && exit $code; }
+. "$lib_tree/tests/harness/move-lib.sh" || exit 1
+new=$(realpath "$LOKT_BUILD")
+. "$lib_tree/tests/harness/home-lib.sh" || exit 1
+trap 'umount -l -a -t fuse.loktfs' EXIT
 
-# root_read: the kernel gets to know each file in the root, also one that the release lacks.
-root_read() {
-	check "a search of the root" find "$M" -maxdepth 1 -type f ! -name renew -exec cat {} +
+as_root() { LOKT=/usr/bin/env code "$1" HOME="$T" "${@:2}"; }
+
+# programs_install DIRECTORY
+programs_install() {
+	check "the install" install -t "$T/bin" "$1"/{lokt,loktfs}
 }
 
-# work_ends PREFIX: the release's next server reads the shared memory as this tree left it. All jobs then end well.
-work_ends() {
-	lokt_die
-	wait_until 15 shows '(.cluster.state // "serving") == "serving"' || fail "$M does not serve again"
-	check "the release serves $M" served_by "$OLD"
-	holds_kept "$1"
-	holds_end "$1"
-	waiters_served "$1"
-	nothing_lost
+# follow CODE TEXT [SED]: $who runs the page's block with this text for the mount $M, in the directory $work.
+follow() {
+	"$MANUAL" block lokt-upgrading.7 "$2" >recipe || fail "the manual has no block with $2"
+	$who "$1" sh -ec "cd $work; $(sed "s, --boot,,; s,/mnt/lokt,$M,; s|/var/lib/lokt-back|$back|; ${3-}" recipe)"
 }
 
-# single PREFIX STEP…: starts a mount with $LOKTFS, and adds a waiter after each step.
+# kept: prints all that must arrive.
+kept() {
+	$who 0 bash -c "$(declare -f picture); M=$M; picture"'
+		jq -c "[.jobs[] | select(.watch) | [.name, .uid, .watch.overdue_ms, .failures]]" "$M/jobs.json"
+		find "$M/declared" -type f -printf "%f %m %U\n"'
+	cat "$T/said"
+}
+
+# state_make: fills the mount, and sets `before` and `last_token`.
+state_make() {
+	$who 0 bash -c "$(declare -f furnish); fail() { exit 1; }; M=$M L=$M/locks; furnish"
+	$who 0 lokt declare --mount "$M" render --slots 4 --everyone
+	$who 1 lokt guard --mount "$M" backup --overdue-after 26h -- false
+	$who 0 lokt guard --mount "$M" token -- printenv LOKT_TOKEN
+	last_token=$(<"$T/said")
+	before=$(kept)
+	[[ $before = *'"plain"'*'"deploy"'*./alias*'"backup"'*render@slots=4* ]] || fail "the mount lacks something: $before"
+}
+
+# arrived: the release serves $M, with the state and the options.
+arrived() {
+	$who 0 jq -r .daemon.version "$M/status.json"
+	same "the version" "$release" "$(<"$T/said")"
+	same "what has arrived at $M" "$before" "$(kept)"
+	$who 2 lokt guard --mount "$M" plain --try -- true
+	$who 0 lokt guard --mount "$M" token --try -- printenv LOKT_TOKEN
+	above "a new token" "$last_token" "$(<"$T/said")"
+	$who 0 sh -c 'lokt lock --mount "$0" default >&2 && jq -e ".holder.ttl_ms == 420000" "$0/status/default.json" &&
+		lokt unlock --mount "$0" default' "$M"
+}
+
+# single WHO MOUNTPOINT STATE WORK
 single() {
-	local step
-	lokt_start
-	holds_begin "$1"
-	waiter_add "$1"
-	for step in "${@:2}"; do
-		$step
-		root_read
-		holds_kept "$1"
-		waiter_add "$1"
-	done
-	work_ends "$1"
-	lokt_stop
+	who=$1 M=$2 back=$3 work=$4
+	programs_install "$new"
+	$who 0 lokt mount "$M" -o lease_ttl=7m
+	state_make
+	$who 0 sh -c 'echo $1 >"$0/run/app.pid"' "$M" $$
+	follow 2 'lokt export'
+	$who 0 rm "$M/run/app.pid"
+	follow 0 'lokt export'
+	same "what is left in the mount point" "" "$(ls -A "$M")"
+	follow 1 'lokt export'
+	check "a repeat keeps the export" grep -q '"plain"' "$work/lokt.json"
+	programs_install "$old"
+	follow 0 'lokt import'
+	arrived
+	$who 0 lokt unmount "$M"
+	$who 0 lokt mount "$M"
+	arrived
+	$who 0 lokt unmount "$M"
 }
 
-# cluster PREFIX STEP…: the same on two hosts of a new cluster, which take each step one after the other.
+# host NAME: the next commands are for this host.
+host() {
+	who=as_root M=/mnt/$1 back=/var/lib/$1-back,cluster=prod-back work=$T/$1
+	mkdir -p "$work"
+}
+
 cluster() {
-	local step host
-	for host in "$1"{1,2}; do
-		host_start "$host" "cluster=$1,session_ttl=1m"
+	local name
+	etcd_start 1 --unsafe-no-fsync
+	programs_install "$new"
+	for name in a b; do
+		host $name
+		$who 0 lokt mount "$M" -o "cluster=prod,$ETCD_OPTIONS,host=$name,lease_ttl=7m"
 	done
-	holds_begin "$1"
-	waiter_add "$1"
-	for step in "${@:2}"; do
-		for host in "$1"{1,2}; do
-			at "$host"
-			$step
-			root_read
-			holds_kept "$1"
-			waiter_add "$1"
-		done
+	state_make
+	for name in a b; do
+		host $name
+		follow 0 'lokt export'
+		same "what is left in the mount point" "" "$(ls -A "$M")"
 	done
-	work_ends "$1"
-	wait_until 5 logs_agree "$1"{1,2} || fail "the logs of the hosts differ"
+	programs_install "$old"
+	follow 0 'lokt import'
+	arrived
+	host a
+	follow 0 'lokt import' '/lokt import/d; /lokt unfreeze/d; s/ &&$//'
+	arrived
+	same "the clusters" "prod-back prod-back" "$(jq -r .cluster.name /mnt/{a,b}/status.json | xargs)"
+	$who 0 lokt lock --mount /mnt/a both
+	$who 2 lokt guard --mount /mnt/b both --try -- true
 }
 
-[ "$1" = single ] || etcd_start 1 --unsafe-no-fsync
-"$1" old upgrade downgrade
-LOKTFS=$NEW/loktfs M=$T/new L=$T/new/locks S=$T/new.state
-mkdir "$M"
-"$1" new downgrade
+if [ "$GOING_BACK" = cluster ]; then
+	cluster
+else
+	# A mount point below /tmp would get no links.
+	mkdir /mnt/home && chown --reference "$T/home" /mnt/home
+	single at_home /mnt/home/lokt "$T/home/lokt-back" "$T/home"
+	single as_root /mnt/lokt /var/lib/lokt-back "$T"
+fi
