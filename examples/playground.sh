@@ -12,11 +12,7 @@ lokt_find() {
 	PATH=${LOKT_BUILD:-$tree/build}:$PATH command -v lokt || echo lokt
 }
 
-# A build of 0.13.0 or earlier links to the page in a folder that has moved, so it has to be built again.
 is_ready() {
-	if [ -z "${LOKT_BUILD-}" ]; then
-		[ ! -L "$tree/build/tools/playground/page" ] && [ ! -L "$tree/build-quick/tools/playground/page" ] || return
-	fi
 	"$(lokt_find)" demo playground --help && command -v etcd
 }
 
@@ -32,7 +28,6 @@ if [ "$1" = start ] && [ -x "$tree/tools/deps" ] && ! is_ready >/dev/null 2>&1; 
 		tools/deps playground
 		fuse_check
 		build_targets loktfs lokt tools/demos/playground/lokt-playground
-		rm -f build/tools/playground/page build-quick/tools/playground/page
 	)
 fi
 exec "$(lokt_find)" demo playground "$@"

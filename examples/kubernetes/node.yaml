@@ -84,9 +84,8 @@ spec:
       initContainers:
       - name: update
         image: loktfs
-        # The image of 0.3.0 never goes back, and reports success. cmp makes that a failure.
-        command: [sh, -ec, 'loktfs-node update; [ "$LOKT_FOLLOW_IMAGE" != yes ] || cmp -s /usr/sbin/loktfs /var/lib/lokt/loktfs']
-        env: [{name: LOKT_FOLLOW_IMAGE, value: "yes"}] # an older image takes effect too
+        command: [loktfs-node, update]
+        env: [{name: LOKT_FOLLOW_IMAGE, value: "yes"}] # an older image takes effect too, if it can read the state
         terminationMessagePolicy: FallbackToLogsOnError
         securityContext: {privileged: true}
         volumeMounts:

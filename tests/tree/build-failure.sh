@@ -110,11 +110,10 @@ for command in "${commands[@]}"; do
 done
 ! "${conda[@]}" tools/install --prefix "$T/prefix" >said 2>&1 && grep -q 'conda deactivate' said || fail "the install does not name conda"
 
-# A playground that was built before its folder moved is built again, once.
+# The playground is built once.
 ln -s /bin/true bin/etcd
 rm -rf build build-quick && tools/quickstart >said 2>&1 || fail "the quickstart fails"
-mkdir -p build-quick/tools/playground && ln -s gone build-quick/tools/playground/page
-env -u LOKT_BUILD examples/playground.sh >said 2>&1 && grep -q Building said || fail "an outdated playground is started"
+env -u LOKT_BUILD examples/playground.sh >said 2>&1 || fail "the playground does not start"
 env -u LOKT_BUILD examples/playground.sh >said 2>&1 && ! grep -q Building said || fail "the playground is built at each start"
 "${conda[@]}" meson setup build >said 2>&1 && ! "${conda[@]}" tools/quickstart >said 2>&1 || fail "conda does not break a configured build/"
 tools/quickstart >said 2>&1 || fail "a configured build/ stays broken"

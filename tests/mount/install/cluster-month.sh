@@ -314,7 +314,7 @@ refute "e1 reboots after a cancel" is_down e1
 run e3 ': >/etc/anacrontab; : >/srv/end; systemctl reset-failed broken'
 soon 60 e3 '! lokt exists weekly'
 
-step "a rollout waits for an inhibitor, and is cancelled as 0.13.0 taught"
+step "a rollout waits for an inhibitor, and is cancelled with lokt-reboot-done"
 inhibit='systemd-run -q -u apt systemd-inhibit --what=shutdown --who=APT --mode=block sleep infinity'
 run e3 "$inhibit; $rollout"
 waits_for e3 'the inhibitor APT'

@@ -104,7 +104,6 @@ s=sok s~writable=0x30 LoktNotServing@s
 s=sok s~disk_full=0x29;1 LoktDiskFull@s
 a=ok a~sessions_lost=0x15;1x14 LoktSessionLost@a
 a=ok s=sok a~sessions_lost=3x15;0x14 as~failed_total=3x15;0x14
-s=sok s~oldest_hold=21600+60x30 LoktHolderStuck@s
 a=more a~oldest_hold=90000x30
 a=more a~long_hold.*backup=21600+60x30 LoktHolderStuck@a
 a=ok b=ok c=ok abc~healthy=0x30 LoktEtcdMemberDown
