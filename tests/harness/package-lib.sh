@@ -17,23 +17,25 @@ package_build() {
 	package=$(echo "$folder"/loktfs_*.deb)
 }
 
-# package_release FILE: packs the programs, the unit and the maintainer scripts of the release 0.1.0.
+# package_release FILE: packs the programs, the units and the maintainer scripts of the last release.
 package_release() {
-	local programs root=$T/release script commit
-	commit=$("$lib_tree/tests/promises/commit-of" 0.1.0)
-	programs=$("$lib_tree/tests/promises/build-release.sh" 0.1.0) || case $? in
+	local programs root=$T/release file version commit
+	read -r version commit < <(tail -n 1 "$lib_tree/tests/promises/releases.txt")
+	programs=$("$lib_tree/tests/promises/build-release.sh" "$version") || case $? in
 	77) skip "${programs#SKIP: }" ;;
 	*) fail "cannot build the release" ;;
 	esac
 	mkdir -p "$root/DEBIAN" "$root/usr/lib/systemd/system"
 	install -D "$programs/lokt" "$root/usr/bin/lokt"
 	install -D "$programs/loktfs" "$root/usr/sbin/loktfs"
-	"$lib_tree/tests/promises/packaging-of" "$commit" share/loktfs@.service.in | sed 's,@sbindir@,/usr/sbin,' \
-		>"$root/usr/lib/systemd/system/loktfs@.service"
-	for script in postinst postrm; do
-		"$lib_tree/tests/promises/packaging-of" "$commit" "debian/$script" | install /dev/stdin "$root/DEBIAN/$script"
+	for file in loktfs@.service.in loktfs-early@.service; do
+		git -C "$lib_tree" show "$commit:tools/packaging/share/$file" | sed 's,@sbindir@,/usr/sbin,' \
+			>"$root/usr/lib/systemd/system/${file%.in}"
 	done
-	printf '%s\n' 'Package: loktfs' 'Version: 0.1.0' "Architecture: $(dpkg --print-architecture)" \
+	for file in postinst prerm postrm; do
+		git -C "$lib_tree" show "$commit:tools/packaging/debian/$file" | install /dev/stdin "$root/DEBIAN/$file"
+	done
+	printf '%s\n' 'Package: loktfs' "Version: $version" "Architecture: $(dpkg --print-architecture)" \
 		'Maintainer: The Lokt authors <lokt@example.org>' 'Description: the release' >"$root/DEBIAN/control"
 	check "the package of the release" dpkg-deb -Znone -b "$root" "$1"
 }

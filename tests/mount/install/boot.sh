@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: once extra release long
-# Tests the Debian package on a booted system: an upgrade from a released version, a shutdown with a waiter and slow jobs,
-# a boot without etcd, a reload, removal, reinstallation, and a purge.
+# Tests the Debian package on a booted system: an upgrade from the last release, a shutdown with a waiter and slow jobs,
+# a boot without etcd, a reload, removal, reinstallation, a purge, and the manual's way back to that release.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guest-lib.sh" || exit 1
 . "$lib_tree/tests/harness/package-lib.sh" || exit 1
@@ -52,7 +52,7 @@ same "the units that needrestart leaves alone" loktfs@mnt-lokt.service "$(inside
 	'do "/etc/needrestart/conf.d/loktfs.conf"; for $r (keys %{$nrconf{override_rc}}) { print grep /$r/, @ARGV }' \
 	loktfs@mnt-lokt.service cron.service)"
 
-# ---- three hosts of a cluster: by the unit, by the unit with the release's drop-in, and by the manual's line for fstab ----
+# ---- three hosts of a cluster: by the unit, by a unit that waits for the network, and by the manual's line for fstab ----
 guest_unit loktfs@mnt-a.service.d/override.conf '[Service]' "Environment=\"OPTIONS=-o $etcd,host=a\""
 guest_unit loktfs@mnt-b.service.d/override.conf '[Unit]' {After,Wants}=network-online.target \
 	'[Service]' "Environment=\"OPTIONS=-o $etcd,host=b\""
@@ -162,3 +162,47 @@ check "the lease is kept" inside lokt exists --mount /mnt/lokt kept
 inside umount '/mnt/schlö ß'
 check "a purge" inside dpkg -P loktfs
 refute "the state is gone" test -e "$G/var/lib/lokt"
+
+# ---- going back: with the options of lokt mount, and with those of an edited unit ----
+
+# follow TEXT [SED]: runs the block of lokt-upgrading(7) with this text.
+follow() {
+	"$MANUAL" block lokt-upgrading.7 "$1" >recipe || fail "the manual has no block with $1"
+	check "the block with $1" inside sh -ec "cd /root; $(sed "${2-}" recipe)"
+}
+
+# leaving OPTION…: mounts with the new package, takes a lease, and takes the recipe's steps up to the install.
+leaving() {
+	check "the new package" inside dpkg -i /new.deb
+	check "its mount" inside lokt mount --boot /mnt/lokt "$@"
+	check "a lease" inside lokt lock kept 1h
+	token=$(inside jq .holder.token /mnt/lokt/status/kept.json)
+	follow 'lokt export'
+	check "the release installs again" inside dpkg -i /old.deb
+}
+
+# returned STATE: after a reboot the release serves from this directory, with the lease and the options.
+returned() {
+	guest_reboot
+	wait_until 10 is /mnt/lokt .daemon || fail "nothing is mounted after the reboot"
+	current /mnt/lokt
+	check "the new state directory" inside sh -c 'lokt doctor | grep "state .*$0"' "$1"
+	same "the lease" "$token" "$(inside jq .holder.token /mnt/lokt/status/kept.json)"
+	check "a new lease" inside lokt lock new
+	is /mnt/lokt ".locks[] | select(.name == \"new\").holder | .token > $token and .ttl_ms == 420000" || fail "its token or TTL is wrong"
+	check "the leases end" inside sh -c 'lokt unlock new && lokt unlock kept && lokt unmount'
+}
+
+rm -r "$G"/etc/systemd/system/loktfs@*.d
+check "the probes end" inside systemctl disable probe cron
+leaving -o lease_ttl=7m,state=/var/lib/own
+follow 'lokt import'
+returned /var/lib/lokt-back
+
+rm -r "$G"/etc/systemd/system/loktfs@*.d
+guest_unit loktfs@mnt-lokt.service.d/override.conf '[Service]' 'Environment="OPTIONS=-o lease_ttl=7m,state=/var/lib/edited"'
+leaving
+sed -i s/edited/edited-back/ "$G/etc/systemd/system/loktfs@mnt-lokt.service.d/override.conf"
+inside systemctl daemon-reload
+follow 'lokt import' 's/-o "[^"]*"//'
+returned /var/lib/edited-back

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: once extra release long
-# A week of two users without sudo on a booted Debian 13. Ada installs the last commit, and Bob upgrades to it from 0.3.0.
-# Each job that is due runs once, and each backup of a home without a mount in it succeeds.
+# A week of two users without sudo on a booted Debian 13. Ada installs the last commit, and Bob upgrades to it from the last
+# release, and later goes back. Each job that is due runs once, and each backup of a home without a mount in it succeeds.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/debian-lib.sh" || exit 1
 . "$lib_tree/tests/harness/guest-lib.sh" || exit 1
@@ -9,7 +9,8 @@
 
 need git jq systemd-nspawn nsenter pgrep
 own_mounts
-release=$("$lib_tree/tests/promises/build-release.sh" 0.3.0) || { code=$? && echo "$release" && exit $code; }
+version=$(awk 'END { print $1 }' "$lib_tree/tests/promises/releases.txt")
+release=$("$lib_tree/tests/promises/build-release.sh" "$version") || { code=$? && echo "$release" && exit $code; }
 debian_make trixie rsync
 mkdir "$DEBIAN/srv/lokt"
 git -C "$lib_tree" archive HEAD | tar -x -C "$DEBIAN/srv/lokt" || fail "cannot copy the last commit"
@@ -52,7 +53,7 @@ points() {
 	inside findmnt -rno TARGET -t fuse.loktfs -O "user_id=$(inside id -u "$1")"
 }
 
-# status_of USER FILTER: asks through the released path.
+# status_of USER FILTER: asks through the path in the home.
 status_of() {
 	without_login "$1" cat "/home/$1/.local/mnt/lokt/status.json" | jq -ce "$2"
 }
@@ -125,7 +126,8 @@ install='CFLAGS="-O0 -fno-lto" /srv/lokt/tools/install'
 guest_boot || skip "systemd-nspawn cannot boot Debian 13 here: $(tail -n 1 "$T/daemon.log")"
 
 # ---- Bob upgrades with a lease, and his mount stays where it is. Ada installs meanwhile. ----
-as bob 'lokt mount --boot && lokt lock kept 1d'
+# His ~/.local/mnt is a directory, so the mount is inside his home.
+as bob 'mkdir -p .local/mnt && lokt mount --boot && lokt lock kept 1d'
 leases[bob]=$(lease_of bob) || fail "bob has no lease"
 as bob "$install" &
 upgrade=$!
@@ -186,6 +188,20 @@ reboot_with ada bob
 as ada 'cat .local/mnt/lokt/files/stops'
 same "the stop of the worker" clean "$(<"$T/ada.said")"
 as bob '(if lokt guard x --try -- true; then exit 1; else [ $? = 2 ]; fi) 9>.local/mnt/lokt/locks/x'
+
+# ---- Bob goes back as lokt-upgrading(7) says, and upgrades again ----
+bobs='s,/mnt/lokt,$HOME/.local/mnt/lokt,; s,/var/lib/,$HOME/.local/state/,'
+install -D -t "$G/srv/release" "$release"/{lokt,loktfs}
+as bob 'systemctl --user stop worker && mkdir new && cp .local/bin/lokt .local/bin/loktfs new'
+as bob "$("$MANUAL" block lokt-upgrading.7 'lokt export' | sed "$bobs")"
+as bob 'install /srv/release/* .local/bin'
+as bob "$("$MANUAL" block lokt-upgrading.7 'lokt import' | sed "$bobs")"
+reboot_with ada bob
+same "bob's daemon" "\"$version\"" "$(status_of bob .daemon.version)"
+as bob 'lokt doctor || :'
+heard bob lokt-back
+as bob 'install new/* .local/bin && loktfs --upgrade .local/mnt/lokt'
+same "bob's lease" "${leases[bob]}" "$(lease_of bob)"
 
 # ---- removal ----
 for user in ada bob; do

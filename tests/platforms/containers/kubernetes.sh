@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # Tests examples/kubernetes on a real kubelet: the unedited manifests refuse to give each node its own locks, the workloads
-# run, and jobs survive an update from the release 0.2.0. Rounds of faults follow. LOKT_NODE is `single` or `cluster`; a
-# cluster has a second host outside Kubernetes. LOKT_ROUNDS is 6 by default, one round for each fault. A single node uses
-# the manifests of the release 0.3.0, which must work with today's image.
+# run, and jobs survive an update from the last release, and a rollback. Rounds of faults follow, and then the manual's steps for
+# going back and for skipping a release. LOKT_NODE is `single` or `cluster`; a cluster has a second host outside Kubernetes.
+# LOKT_ROUNDS is 6 by default, one round for each fault. A single node uses the release's manifests, which must work with
+# today's image.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 need kubelet kube-apiserver kube-controller-manager kube-scheduler kubectl etcd openssl
-manifests=$("$lib_tree/tests/promises/commit-of" 0.3.0)
-release=$("$lib_tree/tests/promises/build-release.sh" 0.2.0) || case $? in
+read -r version commit < <(tail -n 1 "$lib_tree/tests/promises/releases.txt")
+release=$("$lib_tree/tests/promises/build-release.sh" "$version") || case $? in
 77) skip "${release#SKIP: }" ;;
 *) fail "cannot build the release" ;;
 esac
@@ -16,18 +17,20 @@ esac
 . "$lib_tree/tests/harness/etcd-lib.sh" || exit 1
 N=/run/lokt/mnt R=/run/lokt/referee
 export LOKT_MOUNT=$N
+manifests=today left_out=metrics
+[ "${LOKT_NODE:-single}" != single ] || manifests=release
 
-# apply TAG OPTIONS ALONE: the example, with these values.
+# apply TAG OPTIONS ALONE: the example of $manifests, with these values, and without the resources $left_out.
 apply() {
 	rm -rf "$T/example" && mkdir "$T/example"
-	if [ "${LOKT_NODE:-single}" = single ]; then
-		git -C "$lib_tree" archive "$manifests:examples/kubernetes" | tar -x -C "$T/example"
+	if [ $manifests = release ]; then
+		git -C "$lib_tree" archive "$commit:examples/kubernetes" | tar -x -C "$T/example"
 	else
 		cp -r "$lib_tree/examples/kubernetes/." "$T/example"
 	fi
 	echo secret >"$T/example/password"
-	sed -i "s|newTag: .*|newTag: ${IMAGE#*:}}|; /name: loktfs,/s|newTag: .*|newTag: $1}|; s| metrics.yaml,||; s|- LOKT_OPTIONS=|&$2|
-		s|ALONE=no|ALONE=$3|; s|files: \[\]|files: [password]|" "$T/example/kustomization.yaml"
+	sed -i "s|newTag: .*|newTag: ${IMAGE#*:}}|; /name: loktfs,/s|newTag: .*|newTag: $1}|; s|- LOKT_OPTIONS=|&$2|
+		s/, \($left_out\).yaml//g; s|ALONE=no|ALONE=$3|; s|files: \[\]|files: [password]|" "$T/example/kustomization.yaml"
 	check "the manifests apply" kubectl apply --warnings-as-errors -k "$T/example"
 }
 
@@ -59,8 +62,9 @@ update_await() {
 
 kubernetes_start
 # The release's image has shared libraries, and the new one has none.
-shell_copy "$T/old" && program_copy "$T/old" "$release/loktfs" usr/sbin && touch -d 2020-01-01 "$T/old/usr/sbin/loktfs"
-"$lib_tree/tests/promises/packaging-of" "$manifests" image/loktfs-node | install /dev/stdin "$T/old/usr/sbin/loktfs-node"
+shell_copy "$T/old" && program_copy "$T/old" "$release/loktfs" usr/sbin && program_copy "$T/old" "$release/lokt" usr/bin
+touch -d 2020-01-01 "$T/old/usr/sbin/loktfs"
+git -C "$lib_tree" show "$commit:tools/packaging/image/loktfs-node" | install /dev/stdin "$T/old/usr/sbin/loktfs-node"
 check "the image of the release" image_import "$T/old" localhost/lokt:old
 
 # ---- as they come, the manifests refuse to give each node locks of its own ----
@@ -77,7 +81,7 @@ if [ "${LOKT_NODE:-single}" = cluster ]; then
 	options=cluster=test,$ETCD_OPTIONS,user=root,password_file=/etc/lokt/password,session_ttl=10s alone=no
 fi
 apply old "$options" $alone
-await "the release serves" serves 0.2.0
+await "the release serves" serves "$version"
 update_await
 await "one replica waits" has_waiters worker 1
 await "and one works" pgrep -u 1000 -x sleep
@@ -100,17 +104,30 @@ for pid in $before; do
 	check "both replicas keep their processes" kill -0 "$pid"
 done
 
-# ---- the image of a release does not go back. Today's manifests do not call that a success ----
+# ---- a plain rollback takes effect or stops the rollout, and the job notices neither ----
 
-update_ends() {
-	kubectl -n lokt get pods -l app=loktfs-update -o json | jq -e ".items[].status.initContainerStatuses[] |
-		select(.image == \"localhost/lokt:old\") | (.state.terminated // .lastState.terminated).exitCode == $1"
+# Prints the exit code of the old image's update, once it has one.
+update_code() {
+	kubectl -n lokt get pods -l app=loktfs-update -o json | jq -e '.items[].status.initContainerStatuses[] |
+		select(.image == "localhost/lokt:old") | (.state.terminated // .lastState.terminated).exitCode // empty' | grep .
 }
-apply old "$options" $alone
-await "the old image's update" update_ends $((${#options} > 0))
-check "the new version stays" serves "${IMAGE#*:}"
+check "the rollback" kubectl -n lokt rollout undo daemonset/loktfs-update
+await "the old image's update" update_code
+# The release can take over only as long as this tree stores nothing that it cannot read.
+if [ "$(update_code)" = 0 ]; then
+	check "the release serves again" serves "$version"
+else
+	check "the new version stays" serves "${IMAGE#*:}"
+	refute "the rollout ends" kubectl -n lokt rollout status daemonset/loktfs-update --timeout 5s
+	await "the reason" eval 'kubectl -n lokt logs -l app=loktfs-update -c update | grep "not upgraded"'
+fi
 apply "${IMAGE#*:}" "$options" $alone
 update_await
+check "the new version serves again" serves "${IMAGE#*:}"
+same "the hold after the rollback" "$token" "$(jq .holder.token $N/status/worker.json)"
+for pid in $before; do
+	check "both replicas keep their processes" kill -0 "$pid"
+done
 
 # ---- the workloads ----
 
@@ -147,7 +164,7 @@ if [ -n "$options" ]; then
 	echo secret >"$T/password"
 	lokt_start "${options/\/etc\/lokt/$T},host=outside"
 	LOKT_MOUNT=$M LOKT_OWNER=outside sh -c "$loop" "$LOKT" $R 2>"$T/outside.log" &
-	contenders=3
+	outside=$! contenders=3
 fi
 
 # Sets `token` and `pod` once the holder's job works, and all others wait.
@@ -191,3 +208,48 @@ done
 pod_works
 refute "the referee sees an overlap" flock -n $R/flock true
 echo "$round rounds, $(wc -l <$R/log) jobs, no overlap, and no lock stayed"
+
+# ---- going back as lokt-containers(7) says ----
+
+# follow TEXT: runs the page's block with this text.
+follow() {
+	"$MANUAL" block lokt-containers.7 "$1" >lines || fail "the manual has no block with $1"
+	check "the block with $1" sh -e lines
+}
+in_pod() { kubectl -n lokt exec ds/loktfs -- "$@"; }
+has_no_pods() { [ -z "$(kubectl -n "$1" get pods -o name)" ]; }
+
+# arrived VERSION: that version serves, with the state from before, and its next token is higher.
+arrived() {
+	check "$1 serves" serves "$1"
+	same "the lease" "$lease" "$(jq .holder.token $N/status/kept.json)"
+	same "the freeze and the file" "frozen data" "$(jq -r .state $N/status/deploy.json) $(<$N/files/f)"
+	within "a new token" $((lease + 1)) $((1 << 53)) "$(in_pod lokt guard new --try -- sh -c 'echo $LOKT_TOKEN')"
+}
+
+check "the workloads stop" kubectl -n jobs delete deployment/worker cronjob/backup job/now
+await "the end of their pods" has_no_pods jobs
+if [ -n "$options" ]; then
+	kill "$outside"
+	LOKT_MOUNT=$M code 0 unmount --force
+fi
+check "some state" in_pod sh -c "lokt lock kept 1h && lokt freeze deploy 1h && echo data >$N/files/f"
+lease=$(jq .holder.token $N/status/kept.json)
+follow '>going-back.json'
+ln -s "$lib_tree/examples" examples
+follow uninstall
+manifests=release left_out='metrics\|cronjob\|deployment' options=${options/cluster=test/cluster=back}
+apply old "$options" $alone
+update_await
+follow '<going-back.json'
+arrived "$version"
+
+# ---- its steps for skipping a release ----
+
+check "the daemons stop" kubectl -n lokt delete daemonset loktfs loktfs-update
+await "the end of their pods" has_no_pods lokt
+rm /var/lib/lokt/loktfs*
+manifests=today
+apply "${IMAGE#*:}" "$options" $alone
+update_await
+arrived "${IMAGE#*:}"
