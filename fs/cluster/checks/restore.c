@@ -70,9 +70,9 @@ bool history_is_lost(
 		sessions_went_back(cluster->machine, loaded) || machine_next_token(loaded) <= token;
 }
 
-/* The key "etcd-id" can still have the old id after a restore was reported: the report does not update the key, and
- * release 0.5.0 never writes the key. So the key also has the number of restores. If the log counts a different number,
- * a host has already reported this restore (rule "etcd-id" in ../README.md). */
+/* The key "etcd-id" can still have the old id after a restore was reported: the report does not update the key.
+ * So the key also has the number of restores. If the log counts a different number, a host has already reported this
+ * restore (rule "etcd-id" in ../README.md). */
 bool move_is_unreported(
 	const struct cluster *cluster, const struct machine *loaded, struct evidence evidence)
 {
