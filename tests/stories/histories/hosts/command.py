@@ -98,7 +98,7 @@ def storm(lab: Lab, args: argparse.Namespace) -> bool:
 def run(args: argparse.Namespace) -> bool:
     directory = tempfile.mkdtemp(prefix="lokt-history.", dir=args.dir)
     print(f"seed {args.seed}: in {directory}", flush=True)
-    lab = Lab(directory, args.build, args.loktfs, args.ttl, compacts=not args.old, old=args.old)
+    lab = Lab(directory, args.build, args.loktfs, args.ttl, compacts=True, old=args.old)
     if args.failover:
         failover.measure(lab, args.seed, args.failover)
     elif args.mosaic:

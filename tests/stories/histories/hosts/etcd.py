@@ -99,14 +99,6 @@ class Etcd:
 
         until("etcd is compacted", attempt)
 
-    def begin_compacting(self) -> None:
-        """Restarts one member after another with auto-compaction."""
-        self.compacts = True
-        for member in MEMBERS:
-            self.kill(member)
-            self.start(member)
-            self.settle()
-
     def auto_compactions(self) -> int:
         return sum(Path(self.directory, f"{member}.log").read_bytes().count(b"completed auto periodic compaction") for member in MEMBERS)
 

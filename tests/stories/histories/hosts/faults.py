@@ -25,7 +25,6 @@ DECK = {"cut-host": 4, "cut-member": 2, "cut-link": 2, "split": 2, "lose": 4, "d
         "kill-server": 5, "kill-supervisor": 1, "kill-host": 3, "stop-server": 3, "upgrade": 1, "remount": 1, "replace-host": 1,
         "kill-member": 3, "stop-member": 2, "kill-etcd": 1, "jump-wall": 2, "jump-boot": 2, "break-lock": 2,
         "compact": 1, "compact-unmounted": 1, "fill": 1, "restore": 1}
-COMPACTING = ("compact", "compact-unmounted", "fill")
 
 
 class Fault:

@@ -9,7 +9,7 @@ import subprocess
 import sys
 import time
 from pathlib import Path
-from typing import Any, Callable, Optional
+from typing import Any, Optional
 
 from mount import Mount
 from process import Diary, children_of
@@ -21,7 +21,6 @@ from .refusals import Refusals
 
 HOSTS = ["h1", "h2", "h3", "h4", "h5"]
 MNT_DETACH = 2
-OLD_START = 20  # seconds in which an old daemon has to join
 UNSHARE = ["unshare", "--net", "--mount-proc", "--pid", "--kill-child"]
 
 
@@ -77,31 +76,25 @@ class Host(Mount):
 
     def start(self) -> None:
         """Runs the daemon in the foreground, so that daemon.log has all its messages. It ends if etcd stays out of reach."""
-        end = time.monotonic() + OLD_START
-
-        def is_hopeless() -> bool:
-            """A daemon of 0.1.0 that lags behind the log on a busy machine never sees its join in time, and does not say so."""
-            return self.is_refused() or (bool(self.successor) and time.monotonic() > end)
-
         def attempt() -> bool:
-            if is_hopeless():
+            if self.is_refused():
                 self.advance(in_place=False)
             daemon = mount_start(self.command, f"state={self.state},{self.options}", self.path, self.messages)
-            until(f"{self.name} answers", lambda: daemon.poll() is not None or self.answers(daemon, is_hopeless), pause=0.02)
+            until(f"{self.name} answers", lambda: daemon.poll() is not None or self.answers(daemon), pause=0.02)
             return daemon.poll() is None
 
         until(f"{self.name} is mounted (see its daemon.log)", attempt)
 
-    def answers(self, daemon: Process, is_hopeless: Callable[[], bool]) -> bool:
-        """Waits for a starting daemon, and kills an old one that will not join. It would try for 64 s."""
-        def kill_if_hopeless() -> None:
-            if daemon.poll() is None and is_hopeless():
+    def answers(self, daemon: Process) -> bool:
+        """Waits for a starting daemon, and kills an old one that the cluster refuses. It would try for 64 s."""
+        def kill_if_refused() -> None:
+            if daemon.poll() is None and self.is_refused():
                 for pid in daemon.pid, *children_of(daemon.pid):
                     with contextlib.suppress(ProcessLookupError):
                         os.kill(pid, signal.SIGKILL)
                 daemon.wait()
 
-        self.look(kill_if_hopeless)
+        self.look(kill_if_refused)
         return True
 
     def is_refused(self) -> bool:

@@ -5,9 +5,7 @@ import random
 import time
 from collections import Counter
 
-from servers import until
-
-from .faults import COMPACTING, Fault, deal, strike
+from .faults import Fault, deal, strike
 from .lab import HOSTS, Host, Lab
 
 GAP = 10  # faults between two upgrades, at most
@@ -27,24 +25,10 @@ class Upgrade(Fault):
             self.lab.diary.write(f"mended {self.title}")
 
 
-def needs_no_history(lab: Lab) -> bool:
-    return all("compacts" in cluster and cluster["rules"] > 1 and "history_kept_for" not in cluster
-               for cluster in (host.status()["cluster"] for host in lab.hosts.values()))
-
-
-def compacting_begin(lab: Lab) -> None:
-    until("the cluster needs no history of etcd", lambda: needs_no_history(lab))
-    lab.etcd.begin_compacting()
-    lab.grant()
-
-
 def roll(lab: Lab, dice: random.Random, kinds: list[str], count: int, done: Counter[str]) -> None:
     """Upgrades all hosts during the first of `count` faults, at most half of them."""
     gap = min(GAP, count // (2 * (len(HOSTS) + 1)))
-    # Version 0.1.0 lacks this member, and needs etcd's history.
-    if all("compacts" in host.status()["cluster"] for host in lab.hosts.values()):
-        compacting_begin(lab)
-    faults = list(deal(dice, [kind for kind in kinds if lab.etcd.compacts or kind not in COMPACTING], gap * (len(HOSTS) + 1)))
+    faults = list(deal(dice, kinds, gap * (len(HOSTS) + 1)))
 
     def upgrade(host: Host, turn: int, seed: int) -> int:
         """A host that the cluster refuses does not wait for its turn."""
@@ -57,5 +41,3 @@ def roll(lab: Lab, dice: random.Random, kinds: list[str], count: int, done: Coun
     upgrades = [pool.submit(upgrade, host, turn, dice.getrandbits(60)) for turn, host in enumerate(lab.hosts.values(), 1)]
     strike(lab, dice, faults, done)
     print(f"hosts upgraded after {', '.join(str(each.result()) for each in upgrades)} faults", flush=True)
-    if not lab.etcd.compacts:
-        compacting_begin(lab)

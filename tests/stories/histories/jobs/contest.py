@@ -173,8 +173,7 @@ class Contender(threading.Thread):
     def enrol(self, job: Job, token: int) -> None:
         recipe = self.contest.recipe
         if token and recipe.has_outcome:
-            site = self.contest.site
-            self.record = self.contest.lock.runs[token] = Run(token, self.host, self.since, site.is_mixed, self.since > site.upgraded)
+            self.record = self.contest.lock.runs[token] = Run(token, self.host, self.since)
             job.ending = "0" if recipe.leaves or recipe.hides else random.choice(ENDINGS)
 
     def signal(self, number: int, group: bool) -> bool:

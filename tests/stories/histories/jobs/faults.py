@@ -30,7 +30,6 @@ class Fault:
     lengths: tuple[float, ...] = (0,)  # in TTLs, the longest last
     alone: str = ""  # the column for a single host, if the fault exists there
     everywhere: bool = False  # it hits all hosts
-    mixed: bool = True  # it also comes while hosts run an older release
     first: float = 0  # the length of its first fault, if another kind of its column begins with a long one
     slow: bool = False  # the store is well filled, and the host has a slow link
 
@@ -39,17 +38,17 @@ FAULTS = {
     "signal": Fault("signal", alone="signal"),
     "kill-server": Fault("server", alone="server"),
     "upgrade": Fault("server", alone="server"),
-    "slow-crash": Fault("server", mixed=False, slow=True),
-    "slow-upgrade": Fault("server", mixed=False, slow=True),
+    "slow-crash": Fault("server", slow=True),
+    "slow-upgrade": Fault("server", slow=True),
     "pause-etcd": Fault("stall", SHORT, everywhere=True),
     "pause-hosts": Fault("stall", SHORT, everywhere=True),
     "blink": Fault("stall", SHORT),
     "roll-etcd": Fault("stall", everywhere=True),
-    "isolate-member": Fault("stall", (0.5, LONG), everywhere=True, mixed=False),
-    "stall-disk": Fault("stall", (0.5, LONG), everywhere=True, mixed=False),
+    "isolate-member": Fault("stall", (0.5, LONG), everywhere=True),
+    "stall-disk": Fault("stall", (0.5, LONG), everywhere=True),
     "cut-host": Fault("outage", ANY),
-    "stop-etcd": Fault("outage", (0.5, 0.8, 1, LONG), everywhere=True, mixed=False, first=0.5),
-    "kill-etcd": Fault("outage", ANY, everywhere=True, mixed=False, first=0.05),
+    "stop-etcd": Fault("outage", (0.5, 0.8, 1, LONG), everywhere=True, first=0.5),
+    "kill-etcd": Fault("outage", ANY, everywhere=True, first=0.05),
     "kill-daemon": Fault("host", ANY, alone="daemon"),
     "restart": Fault("host", ANY, alone="daemon", first=0.05),
     "break": Fault("break", alone="break"),

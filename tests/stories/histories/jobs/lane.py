@@ -162,7 +162,7 @@ class Lane:
             self.await_end(self.job)
         elif self.job:
             self.linger(self.job)
-        if answer is Answer.LOCAL and self.job and contest.overlap and self.job.contender.host not in self.site.outdated:
+        if answer is Answer.LOCAL and self.job and contest.overlap:
             self.try_locally(self.job)
         self.excused = self.score.may_lose(self.recipe, kind)
         blocked = answer is Answer.STALE and not contest.overlap and self.is_blocked()

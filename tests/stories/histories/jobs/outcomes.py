@@ -29,8 +29,6 @@ class Run:
     token: int
     host: str
     launched: float  # when its wrapper began
-    older: bool  # an older daemon or older rules were in force, which may drop an outcome
-    marked: bool  # its grant has the mark of `guard` for sure, since all hosts were upgraded before it asked
     begun: float = dataclasses.field(default_factory=time.monotonic)
     ending: str = ""  # the last word of the working process: an exit code or KILL. It is empty if the process was killed.
     signalled: bool = False  # a signal may have hit `guard` or a script, even after the work
@@ -112,7 +110,7 @@ class Outcomes:
         return "" if lost or run.signalled or run.broken else "good"
 
     def may_be_untold(self, lock: Lock, run: Run) -> bool:
-        """The outcome went with an older daemon, a starved host, or a single host whose daemon stayed down or failed again."""
+        """The outcome went with a starved host, or with a single host whose daemon stayed down or failed again."""
         assert run.ended
         restarts = [episode for episode in self.site.episodes
                     if self.score.columns[episode.kind] == "daemon" and episode.ended > run.launched and episode.begun < run.ended]
@@ -120,7 +118,7 @@ class Outcomes:
         stayed_down = any(episode.ended > run.ended + COURIER for episode in restarts) and "--grace 2m" not in lock.recipe.line
         failed_again = any(first.begun < episode.begun < freed and episode.ended > run.ended - LAG
                            for first in restarts[:1] for episode in self.site.episodes)
-        return run.older or stayed_down or failed_again or bool(self.site.gauge.starvation(run.ended))
+        return stayed_down or failed_again or bool(self.site.gauge.starvation(run.ended))
 
     def violate(self, lock: Lock, text: str, run: Optional[Run] = None) -> None:
         if run:
@@ -142,8 +140,8 @@ class Outcomes:
                 self.violate(lock, f"last says '{answer['verdict']}' of a {truth} run", run)
 
     def judge_row(self, question: Question, row: Json) -> None:
-        """Each bad run that has ended has failed, and no good one has. Before 0.4.0 the column FAILED showed `failures`."""
-        lock, failed = question.lock, row.get("failed", row["failures"])
+        """Each bad run that has ended has failed, and no good one has."""
+        lock, failed = question.lock, row["failed"]
         truths = {token: self.truth(lock, lock.runs[token]) for token in question.tokens}
         good = sum(truth == "good" for truth in truths.values())
         bad = {token for token, truth in truths.items() if truth == "bad" and not self.may_be_untold(lock, lock.runs[token])}

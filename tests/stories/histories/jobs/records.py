@@ -92,23 +92,23 @@ class Referee:
         self.begun = time.monotonic()
         self.regulars.begin()
 
-    def read(self, host: str, mount: Mount) -> Optional[Records]:
-        """Returns None if the host says that an older one is in the way. The listing waits for all earlier commits."""
+    def read(self, host: str, mount: Mount) -> Records:
+        """Returns the host's records. The listing waits for all earlier commits."""
         def attempt() -> Optional[Json]:
             os.listdir(f"{mount.path}/jobs")
             text = json.loads(Path(mount.path, "jobs.json").read_bytes())
             return None if text.get("unknown") == "loading" else text
 
         text = until(f"{host} shows its records", attempt)
-        for record in text["jobs"] or []:
+        for record in text["jobs"]:
             if member := contradiction(record, seconds(text["now"])):
                 self.violate(record["name"], f"{member} does not fit the rest of {record} on {host}")
-        return None if text["jobs"] is None else {record["name"]: stored(record) for record in text["jobs"]}
+        return {record["name"]: stored(record) for record in text["jobs"]}
 
     def agreed(self, hosts: dict[str, Mount], after: str) -> Records:
         """Reads the first host before and after the others. All must have each record that has not changed meanwhile."""
         first = next(iter(hosts))
-        readings = [(host, self.read(host, hosts[host]) or {}) for host in [*hosts, first]]
+        readings = [(host, self.read(host, hosts[host])) for host in [*hosts, first]]
         before, again = readings[0][1], readings[-1][1]
         for host, records in readings[1:-1]:
             for name in {*before, *records}:
@@ -135,11 +135,7 @@ class Referee:
     def look(self, after: str, live: set[str]) -> None:
         """Runs the regular jobs, and compares. `live` has the names that the lanes use now."""
         self.regulars.advance()
-        if self.site.is_mixed:
-            for host in self.site.all.keys() - self.site.outdated:
-                if self.read(host, self.site.all[host]) is not None:
-                    self.violate(host, f"{host} shows records while {min(self.site.outdated)} runs an older release")
-        elif len(records := self.compare(after)) > CROWDED:
+        if len(records := self.compare(after)) > CROWDED:
             self.forgotten |= {lock.name for lock in self.outcomes.locks} - live
             for name in records.keys() - live - self.regulars.records.keys():
                 self.regulars.forget(name)
@@ -184,7 +180,7 @@ class Referee:
         self.seen["last runs"] += 1
         if sample.record["runs"][-1] not in self.letters(lock, run) or (self.site.lab and last["host"] != run.host):
             return f"the last run is {last}, but its work on {run.host} ended with {run.ending or 'a kill'}"
-        if last["result"] == "untold" and run.marked and not (sample.record["failures"] or sample.record.get("untold")):
+        if last["result"] == "untold" and not (sample.record["failures"] or sample.record.get("untold")):
             return f"the last run is {last}, and its silence is no trouble"
         return ""
 

@@ -73,7 +73,6 @@ class Attempt:
     ending: Ending
     overdue_ms: int
     label: str
-    older: bool  # version 5 of the rules is in force, under which a new time moves a missed deadline
     token: int = 0
     begun: float = dataclasses.field(default_factory=time.time)
 
@@ -87,7 +86,7 @@ class Attempt:
         fresh_due = plain_due(record) if record.get("watch") else None
         if self.overdue_ms not in (0, before["overdue_ms"]):
             after.update(overdue_ms=self.overdue_ms, changed=before["changed"] or self.moment(found["changed"]))
-            if self.older or not before["due"] or before["due"] > time.time() + SKEW:
+            if not before["due"] or before["due"] > time.time() + SKEW:
                 after.update(due=fresh_due)
         if ending is UNTOLD and not (after["runs"] or after["overdue_ms"]):
             return after
@@ -125,7 +124,7 @@ class Regulars:
                 self.forget(name)
                 self.records[name] = {}
             ending = self.random.choice([SUCCESS, SUCCESS, FAILURE, KILLED, LEAVING, UNTOLD])
-            self.run(name, ending, 0 if self.site.is_mixed and ending is UNTOLD else self.random.choice(WATCHES))
+            self.run(name, ending, self.random.choice(WATCHES))
         self.busy = [name if name in self.records else self.enrol() for name in self.busy]
 
     def forget(self, name: str) -> None:
@@ -153,7 +152,7 @@ class Regulars:
         return job
 
     def attempt(self, ending: Ending, overdue_ms: int) -> Attempt:
-        return Attempt(self.random.choice(list(self.site.mounts)), ending, overdue_ms, f"run{next(self.numbers)}", self.site.moves_deadlines)
+        return Attempt(self.random.choice(list(self.site.mounts)), ending, overdue_ms, f"run{next(self.numbers)}")
 
     def run(self, name: str, ending: Ending, overdue_ms: int) -> None:
         """A job whose host was starved meanwhile is given up, since the proof cannot know its record."""
@@ -191,11 +190,9 @@ class Regulars:
         return until(f"{host} shows {name}", record)[0]
 
     def judge(self, name: str, attempt: Attempt, record: Json) -> None:
-        """A run under an older daemon or older rules leaves nothing."""
         wanted, found = facts(self.records[name]), facts(record)
-        if not self.site.is_mixed:
-            wanted = attempt.predict(wanted, record, attempt.host if self.site.lab else os.uname().nodename)
-            self.judged += 1
+        wanted = attempt.predict(wanted, record, attempt.host if self.site.lab else os.uname().nodename)
+        self.judged += 1
         self.site.diary.write(f"{name} {attempt.ending.letter} token {attempt.token} on {attempt.host}")
         self.complaints += [f"{name} has {key} {found[key]!r} after its run on {attempt.host}, and not {wanted[key]!r}"
                             for key in wanted if found[key] != wanted[key]]

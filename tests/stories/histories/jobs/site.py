@@ -6,7 +6,6 @@ import dataclasses
 import functools
 import math
 import os
-import subprocess
 import time
 from pathlib import Path
 from typing import Iterator, Optional
@@ -50,16 +49,6 @@ class Episode:
     ended: float = math.inf
 
 
-def keeps_jobs(loktfs: str) -> bool:
-    """Returns true if that daemon keeps records of jobs, as all do since 0.5.0."""
-    return "max_jobs" in subprocess.run([loktfs, "--help"], capture_output=True, text=True, check=False).stdout
-
-
-def moves_missed_deadlines(loktfs: str) -> bool:
-    """Returns true for 0.5.0, where a new time for a watch moves a deadline that is already missed."""
-    return command(loktfs, "--version").startswith("loktfs 0.5.")
-
-
 class Site:
     def __init__(self, directory: str, build: str, hosts: int, ttl: int, old: Optional[str]) -> None:
         """The hosts begin on the daemon `old`, if there is one."""
@@ -71,10 +60,6 @@ class Site:
         self.disk: Optional[Disk] = None
         self.all: dict[str, Mount] = {}
         self.episodes: list[Episode] = []
-        self.outdated: set[str] = set()  # the hosts that still run an older release
-        self.upgraded = math.inf if old else -math.inf  # since when all hosts run this build and its rules
-        self.is_mixed = bool(old and not keeps_jobs(old))  # the rules of a release without records are still in force
-        self.moves_deadlines = bool(old and moves_missed_deadlines(old))  # the rules of 0.5.0 are still in force
         self.diary = Diary(f"{directory}/diary")
         self.memory = [tmpfs(f"{directory}/{name}") for name in ("referee", "states")]  # a busy disk must not kill a job
         favour(os.getpid())

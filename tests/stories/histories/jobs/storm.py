@@ -156,8 +156,7 @@ class Storm:
 
     def roll(self) -> None:
         """Upgrades the hosts in place, with faults in between. The oldest host comes last, so the older rules last until then."""
-        kinds, made = self.deal([kind for kind in self.score.columns if FAULTS[kind].mixed]), []
-        self.site.outdated = set(self.site.all)
+        kinds, made = self.deal(list(self.score.columns)), []
         for name in reversed(self.site.all):
             for kind in itertools.islice(kinds, GAP):
                 self.step(kind)
@@ -167,13 +166,10 @@ class Storm:
                 self.site.adopt_successor(name)
                 with self.faults.make(["upgrade"], name):
                     self.score.count("upgrade")
-            self.site.outdated.remove(name)
             made.append(str(self.score.faults.total()))
         print(f"hosts upgraded after {', '.join(made)} faults", flush=True)
         if self.site.lab:
             self.await_rules()
-        self.site.is_mixed = self.site.moves_deadlines = False
-        self.site.upgraded = time.monotonic()
 
     def await_rules(self) -> None:
         newest = max(host["rules"] for host in status(self.site.mounts[self.host].path)["cluster"]["hosts"])
@@ -216,11 +212,9 @@ class Storm:
         With `passes` the records also go through rotations, joins and reboots.
         """
         end, kinds = time.monotonic() + seconds, self.deal(list(self.score.columns))
-        late = [recipe for recipe in self.score.recipes if rolls and "--take" in recipe.line]  # an older release refuses it
-        self.add_lanes([recipe for recipe in self.score.recipes if recipe not in late])
+        self.add_lanes(list(self.score.recipes))
         if rolls:
             self.roll()
-        self.add_lanes(late)
         if any(recipe.name == "every" for recipe in self.score.recipes):
             self.cron = Cron(self.site, self.score, self.patience)
         passage, steps = self.begin_records(passes), itertools.count(1)
