@@ -2,7 +2,7 @@
 #include "fs/cluster/machine/machine.h"
 #include "story.h"
 
-/* Puts the key back as it was, as if a host of 0.5.0 had reported the restore. */
+/* Puts the key back as it was, as if the host that reported the restore had crashed before its next batch. */
 static void key_put_back(struct etcd_reply before)
 {
 	store_apply(&(struct etcd_call){.kind = ETCD_TXN,
