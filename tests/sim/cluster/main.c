@@ -24,7 +24,8 @@ static const struct kind {
 static struct {
 	const struct kind *kind;
 	uint64_t first, last, ms;
-} job = {kinds, 1, NEVER, NEVER};
+	bool replays;
+} job = {kinds, 1, NEVER, NEVER, false};
 
 static bool run_passes(uint64_t number)
 {
@@ -65,12 +66,14 @@ static bool options_read(char **args)
 	for (; *args; args++) {
 		if (strcmp(*args, "--story") == 0)
 			world.tells = true;
+		else if (strcmp(*args, "--replay") == 0)
+			job.replays = true;
 		else if (args[1] && option_read(args[0], args[1]))
 			args++;
 		else
 			return false;
 	}
-	return job.last != NEVER || job.ms != NEVER;
+	return job.replays || job.last != NEVER || job.ms != NEVER;
 }
 
 int main(int argc, char **argv)
@@ -82,13 +85,17 @@ int main(int argc, char **argv)
 
 	if (argc < 2 || !options_read(argv + 1)) {
 		fputs("usage: lokt-cluster-sim [--seed N | --seeds A-B | --rules A-B | --damage "
-		      "A-B] [--for 8h] [--story]\n",
+		      "A-B | --replay] [--for 8h] [--story]\n",
 			stderr);
 		return 64;
 	}
 	must(sum != MAP_FAILED, "there is no memory");
 	world.tally = sum;
 	setvbuf(stdout, NULL, _IOLBF, 0);
+	if (job.replays) {
+		replay_run();
+		return 0;
+	}
 	while (runs <= job.last - job.first && failures < FAILURES &&
 		(uint64_t)(time(NULL) - began) * 1000 < job.ms)
 		failures += !run_passes(job.first + runs++);

@@ -91,6 +91,9 @@ void rule_run(uint64_t rule);
 /* Runs the random simulation of `seed`, and then feeds damaged copies of its batches and checkpoints to state machines. */
 void damage_run(uint64_t seed);
 
+/* Replays the recorded logs on standard input, and checks that they give the same bytes as when they were recorded. */
+void replay_run(void);
+
 /* Stops all faults, has the processes release their locks, and checks that all hosts end up in the same state. */
 void schedule_end(void);
 
