@@ -140,8 +140,8 @@ class Outcomes:
                 self.violate(lock, f"last says '{answer['verdict']}' of a {truth} run", run)
 
     def judge_row(self, question: Question, row: Json) -> None:
-        """Each bad run that has ended has failed, and no good one has."""
-        lock, failed = question.lock, row["failed"]
+        """Each bad run that has ended has failed, and no good one has. jobs-caught.sh also judges a `lokt` that lacks `failed`."""
+        lock, failed = question.lock, row.get("failed", row["failures"])
         truths = {token: self.truth(lock, lock.runs[token]) for token in question.tokens}
         good = sum(truth == "good" for truth in truths.values())
         bad = {token for token, truth in truths.items() if truth == "bad" and not self.may_be_untold(lock, lock.runs[token])}
