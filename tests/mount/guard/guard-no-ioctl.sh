@@ -11,6 +11,9 @@ sandbox=(python3 "$lib_tree/tests/harness/helpers/sandbox.py" enotty "$number")
 "${sandbox[@]}" true || skip "this kernel has no seccomp"
 
 lokt_start
+statx=$(echo SYS_statx | cc -E -P -include sys/syscall.h - | tail -n 1)
+check "a job where statx(2) is refused" python3 "${sandbox[1]}" eperm "$statx" "$LOKT" guard other --mount "$M" -- true
+
 "${sandbox[@]}" "$LOKT" guard x --mount "$M" -- ./work x 2>x.err &
 guards[x]=$!
 works x
