@@ -13,7 +13,6 @@
 #define NOTIFY_RESEND 7         /* FUSE_NOTIFY_RESEND */
 #define INTERRUPT_BIT 1ULL      /* FUSE_INT_REQ_BIT: in the number of a request's INTERRUPT */
 #define KILLPRIV_V2 (1U << 28)  /* FUSE_HANDLE_KILLPRIV_V2 of Linux 5.11 */
-#define HAS_RESEND (1U << 7)    /* FUSE_HAS_RESEND of Linux 6.9, in flags2 */
 #define MAPS_DIRECT (1U << 4)   /* FUSE_DIRECT_IO_ALLOW_MMAP of Linux 6.6, in flags2 */
 #define FLAGS2_AT 32            /* the offset of flags2 in struct fuse_init_out, since Linux 5.17 */
 
@@ -172,11 +171,6 @@ static bool offers(const void *hello, size_t len, uint32_t flag2)
 bool wire_maps_direct(const void *hello, size_t len)
 {
 	return offers(hello, len, MAPS_DIRECT);
-}
-
-bool wire_resends(const void *hello, size_t len)
-{
-	return offers(hello, len, HAS_RESEND);
 }
 
 bool wire_poll_split(void *data, struct wire_poll *wakeup)

@@ -85,9 +85,6 @@ void wire_hello(int fd, const void *hello, size_t len, bool maps, bool debug);
 /* Returns true if the kernel's first request offers shared mappings of files that bypass the page cache. */
 bool wire_maps_direct(const void *hello, size_t len);
 
-/* Returns true if that request says that wire_resend() works. */
-bool wire_resends(const void *hello, size_t len);
-
 /* Asks the kernel to send every request again that was read and not answered. 0, or an errno: EINVAL before
  * Linux 6.9. */
 int wire_resend(int fd);

@@ -64,6 +64,8 @@ for word in statsu:status gaurd:guard unlok:unlock stat:status lits:list; do
 done
 code 64 status x --josn
 told "there is no flag '--josn'; the nearest is --json"
+code 64 guard x --re -- true
+told "several flags begin with '--re'; spell it out"
 code 64 deploy status
 told "the command comes first: lokt status deploy"
 code 64 status x --nothing

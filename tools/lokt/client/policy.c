@@ -42,13 +42,11 @@ const cJSON *policy_declared(const struct policy *policy, const char *name)
 	return longest;
 }
 
-/* Returns true if two declarations have the same owner and team. Before version 6 of the cluster's rules, declarations lack
- * the member "team", and each then matches only itself. */
+/* Returns true if two declarations have the same owner and team. */
 static bool have_one_team(const cJSON *a, const cJSON *b)
 {
 	return a == b ||
-		(cJSON_HasObjectItem(a, "team") &&
-			json_int(a, "uid", -1) == json_int(b, "uid", -1) &&
+		(a && b && json_int(a, "uid", -1) == json_int(b, "uid", -1) &&
 			json_int(a, "team", -1) == json_int(b, "team", -1));
 }
 
