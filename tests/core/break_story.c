@@ -107,6 +107,51 @@ static void a_token_names_the_grant_to_renew(void)
 	world_destroy(w);
 }
 
+static void a_broken_guard_gets_a_second_to_kill(void)
+{
+	struct world *w = world_create();
+	const uint64_t hold = opens(w, "alice/g", "a+b");
+	const uint64_t waiter = opens(w, "bob", "a");
+
+	CHECK(got(w, breaks(w, "root", "a", 1), OK));
+	CHECK(engine_is_dying(w->engine, hold) && engine_has_dying(w->engine));
+	const uint64_t try = opens(w, "carol", "b@try");
+
+	CHECK(got(w, opens(w, "carol", "c@try"), OK));
+	advance(w, 999);
+	CHECK(pending(w, waiter) && pending(w, try));
+	advance(w, 1);
+	CHECK(got(w, waiter, OK) && got(w, try, OK));
+	CHECK(!engine_is_dying(w->engine, hold) && !engine_has_dying(w->engine));
+	world_destroy(w);
+}
+
+static void the_wait_is_not_in_a_checkpoint(void)
+{
+	struct world *w = world_create();
+
+	opens(w, "alice/g", "a");
+	breaks(w, "root", "a", 1);
+	world_checkpoint(w);
+	world_survive(w);
+	advance(w, 2000);
+	CHECK(!log_has(w, "stale-break") && got(w, opens(w, "bob", "a@try"), OK));
+	world_destroy(w);
+}
+
+static void its_close_ends_the_wait(void)
+{
+	struct world *w = world_create();
+	const uint64_t hold = opens(w, "alice/g", "a");
+
+	breaks(w, "root", "a", 1);
+	const uint64_t first = takes(w, "bob", "a", "1h"), second = opens(w, "carol", "a@try");
+
+	closes_id(w, hold);
+	CHECK(got(w, first, OK) && got(w, second, ERR_WOULD_WAIT));
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -114,6 +159,9 @@ int main(void)
 		{"a token names the grant that is renewed", a_token_names_the_grant_to_renew},
 		{"a plain rm harms nobody", a_plain_rm_harms_nobody},
 		{"a broken hold reads as lost until it is closed", a_broken_hold_reads_as_lost},
+		{"a broken guard gets a second to kill", a_broken_guard_gets_a_second_to_kill},
+		{"the wait is not in a checkpoint", the_wait_is_not_in_a_checkpoint},
+		{"its close ends the wait", its_close_ends_the_wait},
 	};
 
 	return CHECK_RUN(cases);

@@ -90,6 +90,27 @@ static void a_break_waits_for_the_yield(void)
 	CHECK_EQUAL(host_notice(engine), 0);
 }
 
+/* The grant is logged at once, as on an older host. Only its answer waits. */
+static void a_grant_after_a_broken_guard_is_due_later(void)
+{
+	struct spec spec;
+
+	begin();
+	const uint64_t hold = claim_id(1, ++number);
+
+	CHECK(spec_parse("a", 1, &(struct spec_defaults){TIME_NONE, TIME_NONE}, &spec) == OK);
+	spec.guard = true;
+	step(1, (struct event){.kind = EVENT_ACQUIRE, .id = hold, .spec = &spec});
+	const uint64_t next = claim(2, HOLD_OPEN, "a"), other = claim(2, HOLD_OPEN, "b");
+
+	step(2, (struct event){.kind = EVENT_YIELD, .id = hold});
+	CHECK(engine_holds(engine, next) && engine_shared_deadline(engine) == NEVER);
+	CHECK_EQUAL(host_grant_due_ns(engine, next), now.mono_ns + 1000000000);
+	CHECK_EQUAL(host_grant_due_ns(engine, other), 0);
+	step(1, (struct event){.kind = EVENT_CLOSE, .id = hold});
+	CHECK_EQUAL(host_grant_due_ns(engine, next), 0);
+}
+
 static void a_withdrawal_ends_a_wait_or_its_grant(void)
 {
 	begin();
@@ -225,6 +246,8 @@ int main(void)
 	static const struct check_case cases[] = {
 		{"a TTL waits for the yield", a_ttl_waits_for_the_yield},
 		{"a break waits for the yield", a_break_waits_for_the_yield},
+		{"a grant after a broken guard is due later",
+			a_grant_after_a_broken_guard_is_due_later},
 		{"a withdrawal ends a wait or its grant", a_withdrawal_ends_a_wait_or_its_grant},
 		{"a withdrawal leaves another thread's lock",
 			a_withdrawal_leaves_another_threads_lock},

@@ -209,8 +209,86 @@ static bool has_room(const struct model *model, const struct asker *asker, unsig
 	return asker->asked.mode == MODE_SHARED || held + asker->asked.take <= asker->asked.slots;
 }
 
+void model_bury(struct model *model, uint64_t id)
+{
+	for (int i = 0; i < model->n_dying; i++)
+		if (model->dying[i].id == id)
+			model->dying[i] = model->dying[--model->n_dying];
+}
+
+static unsigned dying_names(const struct model *model)
+{
+	unsigned names = 0;
+
+	for (int i = 0; i < model->n_dying; i++)
+		names |= model->dying[i].names;
+	return names;
+}
+
+/* Returns these names, those of the first waiter for each of them, and so on. */
+static unsigned names_ahead(const struct model *model, unsigned names)
+{
+	unsigned seen = 0, more = names;
+
+	for (const struct asker *a = model->askers; a < model->askers + model->count; a++) {
+		if (a->stage != STAGE_WAITS || cools(model, a))
+			continue;
+		if (a->names & names & ~seen)
+			more |= a->names;
+		seen |= a->names;
+	}
+	return more == names ? names : names_ahead(model, more);
+}
+
+/* Returns true if the holders of one name leave room for the asker. */
+static bool fits_beside(const struct model *model, const struct asker *asker, unsigned name)
+{
+	uint32_t taken = asker->asked.take;
+
+	for (const struct asker *a = model->askers; a < model->askers + model->count; a++) {
+		if (a->stage != STAGE_HOLDS || !(a->names & name))
+			continue;
+		taken += a->asked.take;
+		if (a->asked.mode != asker->asked.mode ||
+			(a->asked.mode == MODE_EXCLUSIVE && taken > asker->asked.slots))
+			return false;
+	}
+	return true;
+}
+
+bool model_spares(const struct model *model, const struct asker *asker)
+{
+	for (int i = 0; i < MODEL_NAMES; i++)
+		if ((asker->names & 1U << i) && !fits_beside(model, asker, 1U << i))
+			return false;
+	return (names_ahead(model, asker->names) & dying_names(model)) &&
+		(asker->ripe || !cools(model, asker));
+}
+
+void model_give_up(struct model *model, struct asker *asker)
+{
+	model_answer(model, asker->id, model_impatient(model, asker), 0);
+	model_remove(model, asker);
+}
+
+/* Refuses the oldest request that was spared in vain. Returns false if there is none. */
+static bool spared_refuse(struct model *model)
+{
+	struct asker *oldest = NULL;
+
+	for (struct asker *a = model->askers; a < model->askers + model->count; a++)
+		if (a->spared && a->stage == STAGE_WAITS && !ripens(a) && !model_spares(model, a) &&
+			(!oldest || a->id < oldest->id))
+			oldest = a;
+	if (oldest)
+		model_give_up(model, oldest);
+	return oldest;
+}
+
 static bool can_have_all(const struct model *model, const struct asker *asker)
 {
+	if (asker->names & dying_names(model))
+		return false;
 	for (int i = 0; i < MODEL_NAMES; i++)
 		if ((asker->names & 1U << i) && !has_room(model, asker, 1U << i))
 			return false;
@@ -253,6 +331,7 @@ void model_settle(struct model *model)
 		for (int i = 0; i < model->count && !again; i++)
 			if (model->askers[i].stage == STAGE_WAITS)
 				again = settle_one(model, &model->askers[i]);
+		again = again || spared_refuse(model);
 	}
 }
 
@@ -281,6 +360,7 @@ void model_restart(struct model *model, bool same_boot, int64_t away_ms)
 
 	model->n_answers = 0;
 	model->failed = 0;
+	model->n_dying = 0;
 	if (!same_boot)
 		model->epoch_ms += away_ms;
 	orphans_end(model, same_boot ? 'u' : 'f');

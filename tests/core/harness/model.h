@@ -30,6 +30,7 @@ struct asker {
 	enum stage stage;
 	bool lease;    /* once it holds, `until` is on CLOCK_BOOTTIME, else on CLOCK_MONOTONIC */
 	bool ripe;     /* the time of its `retry` has passed */
+	bool spared;   /* its time is up, but it waits for the end of a dying hold */
 	bool replaced; /* by a later one with `latest` */
 	unsigned slots[MODEL_NAMES]; /* a bit for each number that it has there */
 	unsigned names;              /* a bit for each */
@@ -57,6 +58,11 @@ struct model {
 		uint32_t outcome;
 		char by[16];
 	} cooling[MODEL_NAMES];
+	struct dying { /* the broken hold of a guard */
+		uint64_t id, until, armed;
+		unsigned names;
+	} dying[MODEL_ASKERS];
+	int n_dying;
 	struct memory {
 		int name;
 		char who[16], runs[17];
@@ -113,6 +119,18 @@ void model_ran(struct model *model, const struct asker *asker, char run);
 void model_watch(struct model *model, const struct asker *asker);
 void model_command(struct model *model, const struct act *act, uint64_t id);
 void model_outcome(struct model *model, const struct act *act, uint64_t id);
+
+/* Forgets the dying hold of this request, if there is one. */
+void model_bury(struct model *model, uint64_t id);
+
+/* Returns true if a waiter whose time is up may get its lock once the dying holds have ended. */
+bool model_spares(const struct model *model, const struct asker *asker);
+
+/* Refuses a waiter whose time is up. */
+void model_give_up(struct model *model, struct asker *asker);
+
+/* Returns the error for a request that may wait no longer. */
+enum err model_impatient(struct model *model, const struct asker *asker);
 
 /* Ends a hold by its TTL or a break. */
 void model_lose(struct model *model, struct asker *asker);

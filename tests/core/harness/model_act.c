@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "core/base/duration.h"
+#include "deed.h"
 #include "model.h"
 
 static uint64_t ms_of(const char *ttl)
@@ -92,8 +93,7 @@ static struct asker *earlier_replace(struct model *model, struct asker *asker)
 	return asker;
 }
 
-/* Returns the error for a request that may wait no longer. */
-static enum err impatient(struct model *model, const struct asker *asker)
+enum err model_impatient(struct model *model, const struct asker *asker)
 {
 	if (asker->asked.timeout_ms)
 		return ERR_TIMEOUT;
@@ -105,7 +105,7 @@ static enum err misfit(struct model *model, const struct asker *asker)
 {
 	if (!asker->lease || !lease_is_plain(&asker->asked))
 		return ERR_INVALID;
-	return model_frozen(model, asker->names, NULL) ? ERR_FROZEN : impatient(model, asker);
+	return model_frozen(model, asker->names, NULL) ? ERR_FROZEN : model_impatient(model, asker);
 }
 
 static void model_ask(struct model *model, const struct act *act, uint64_t id)
@@ -122,6 +122,7 @@ static void model_ask(struct model *model, const struct act *act, uint64_t id)
 	asker = paused ? paused : asker;
 	asker->id = id;
 	asker->stage = STAGE_WAITS;
+	asker->spared = false;
 	model_wait(model, asker);
 	if (!asker->replaced && model_reenter(model, asker))
 		return;
@@ -133,7 +134,10 @@ static void model_ask(struct model *model, const struct act *act, uint64_t id)
 	if (!(asker = model_find(model, id)) || asker->stage != STAGE_WAITS ||
 		(asker->gives_up > model->now && !asker->replaced))
 		return;
-	model_answer(model, id, asker->replaced ? ERR_SUPERSEDED : impatient(model, asker), 0);
+	if ((asker->spared = !asker->replaced && model_spares(model, asker)))
+		return;
+	model_answer(
+		model, id, asker->replaced ? ERR_SUPERSEDED : model_impatient(model, asker), 0);
 	model_remove(model, asker);
 }
 
@@ -274,6 +278,8 @@ static void model_end(struct model *model, const struct act *act)
 {
 	struct asker *asker = model_find(model, act->id);
 
+	if (act->kind != ACT_PRUNE)
+		model_bury(model, act->id);
 	if (asker)
 		job_end(model, asker, act->outcome, act->kind != ACT_CLOSE && act->ms % 2);
 }
@@ -293,6 +299,14 @@ static void model_interrupt(struct model *model, uint64_t id)
 	}
 }
 
+static void holder_break(struct model *model, struct asker *holder)
+{
+	if (!holder->lease && is_guard(holder->who))
+		model->dying[model->n_dying++] =
+			(struct dying){holder->id, model->now + 1000, ++model->arms, holder->names};
+	model_lose(model, holder);
+}
+
 static void model_break(struct model *model, const struct act *act, uint64_t id)
 {
 	const unsigned names = model_names(act->spec);
@@ -309,7 +323,7 @@ static void model_break(struct model *model, const struct act *act, uint64_t id)
 	else if (strcmp(act->who, "root") != 0 && !same_user(act->who, holder->who))
 		err = ERR_PERMISSION;
 	else
-		model_lose(model, holder);
+		holder_break(model, holder);
 	model_answer(model, id, err, 0);
 }
 

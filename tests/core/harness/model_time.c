@@ -1,18 +1,24 @@
 /* See model.h: what time brings. */
 #include "model.h"
 
-/* What fires: somebody's deadline, a thaw or the end of a cooldown. */
+/* What fires: somebody's deadline, a thaw, or the end of a cooldown or of a dying hold. */
 struct due {
 	struct asker *asker;
 	struct frozen *frozen;
 	uint64_t late, armed;
 	int rank; /* of equals a thaw comes first, then a cooldown, then a lease */
 	struct cooling *cooling;
+	struct dying *dying;
 };
+
+static bool is_any(struct due due)
+{
+	return due.asker || due.frozen || due.cooling || due.dying;
+}
 
 static struct due sooner(struct due a, struct due b)
 {
-	if (!a.asker && !a.frozen && !a.cooling)
+	if (!is_any(a))
 		return b;
 	if (a.late != b.late)
 		return a.late > b.late ? a : b;
@@ -41,8 +47,14 @@ static struct due due_find(struct model *model)
 		struct cooling *c = &model->cooling[i];
 
 		if (c->ends <= boot)
-			due = sooner(due, (struct due){NULL, NULL, boot - c->ends, c->armed, 1, c});
+			due = sooner(due,
+				(struct due){NULL, NULL, boot - c->ends, c->armed, 1, c, NULL});
 	}
+	for (struct dying *d = model->dying; d < model->dying + model->n_dying; d++)
+		if (d->until <= model->now)
+			due = sooner(due,
+				(struct due){
+					NULL, NULL, model->now - d->until, d->armed, 3, NULL, d});
 	for (int i = 0; i < model->count; i++) {
 		struct asker *a = &model->askers[i];
 		const uint64_t now = is_leased(a) || ripens(a) ? boot : model->now;
@@ -64,19 +76,30 @@ static bool waits_on(struct model *model, struct asker *asker)
 	return asker->ripe || asker->gives_up > model->now;
 }
 
+/* A waiter that is spared is looked at again after 10 ms. */
+static void wait_expire(struct model *model, struct asker *asker)
+{
+	if ((asker->spared = model_spares(model, asker)))
+		model_arm(model, asker, model_after(model, ripens(asker), 10));
+	else
+		model_give_up(model, asker);
+}
+
 void model_fire(struct model *model)
 {
-	for (struct due due; due = due_find(model), due.asker || due.frozen || due.cooling;) {
+	for (struct due due; is_any(due = due_find(model));) {
 		if (due.frozen) {
 			due.frozen->thaws = NEVER;
 		} else if (due.cooling) {
 			model_cool(model, due.cooling->id);
+		} else if (due.dying) {
+			model_bury(model, due.dying->id);
 		} else if (due.asker->stage == STAGE_HOLDS) {
 			model_lose(model, due.asker);
-		} else if (!ripens(due.asker) || !waits_on(model, due.asker)) {
-			if (due.asker->stage == STAGE_WAITS)
-				model_answer(model, due.asker->id, ERR_TIMEOUT, 0);
+		} else if (due.asker->stage == STAGE_PAUSED) {
 			model_remove(model, due.asker);
+		} else if (!ripens(due.asker) || !waits_on(model, due.asker)) {
+			wait_expire(model, due.asker);
 		}
 		model_settle(model);
 	}
@@ -91,6 +114,9 @@ static uint64_t next_of(const struct model *model, uint64_t end)
 	for (int i = 0; i < MODEL_NAMES; i++)
 		if (model->cooling[i].ends != NEVER && model->cooling[i].ends - model->slept < end)
 			end = model->cooling[i].ends - model->slept;
+	for (int i = 0; i < model->n_dying; i++)
+		if (model->dying[i].until < end)
+			end = model->dying[i].until;
 	for (int i = 0; i < model->count; i++) {
 		const struct asker *a = &model->askers[i];
 		uint64_t until = a->until;

@@ -194,8 +194,12 @@ void cluster_seed(uint64_t value)
 	seed = value;
 }
 
-void cluster_rejoin(const struct world *w, uint64_t dice)
+/* The people of a story have no host's number, so a broken guard delays grants as on a single host. A cluster's engine has no such
+ * delay, and so does not save it. Let it pass first. */
+void cluster_rejoin(struct world *w, uint64_t dice)
 {
+	if (engine_has_dying(w->engine))
+		advance(w, 1000);
 	join(&replicas[dice % REPLICAS], w->engine, &home);
 }
 

@@ -14,7 +14,7 @@ void cluster_destroy(struct world *w);
 void cluster_seed(uint64_t value);
 
 /* Replaces one replica engine, which `dice` selects, with a new engine that is loaded from the saved state of `w`. */
-void cluster_rejoin(const struct world *w, uint64_t dice);
+void cluster_rejoin(struct world *w, uint64_t dice);
 
 /* check_logs() checks that each replica engine has given the same audit lines and answers as the test's own engine.
  * check_state() also checks that their saved states are equal. */

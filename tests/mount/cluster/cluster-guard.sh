@@ -18,7 +18,7 @@ returns left 0
 kill -TERM "${guards[ended]}"
 returns ended 143
 
-# A break hands the lock on at once, so the job keeps its time to clean up.
+# A break hands the lock on within a second anyway, so the job keeps its time to clean up.
 code 0 unlock broken --force
 says broken "was sent SIGTERM"
 outlasts left

@@ -73,6 +73,9 @@ void judge_interrupted(struct request *request);
 /* Notes which waiters a new request may supersede. */
 void latest_asked(const struct request *request);
 
+/* Returns true if a wish may have to wait for a guard whose hold was broken within the last second. */
+bool dying_bars(const struct wish *wish);
+
 /* The server rests, so this waiter must have a reason to wait. */
 void waiter_rests(const struct request *request);
 

@@ -8,6 +8,7 @@
 #include "judge.h"
 #include "people.h"
 #include "story.h"
+#include "trouble.h"
 
 void call_logged(int32_t pid, enum op op, enum place place, uint64_t seq)
 {
@@ -258,6 +259,8 @@ static void ended(const struct log_entry *entry)
 	hold->ended = true;
 	hold->ended_seq = entry->seq;
 	hold->ended_ns = world->mono_ns;
+	if (strcmp(entry->event, "force-break") == 0 && !hold->lease && process_marks(hold->pid))
+		hold->broken_life = world->lives;
 	if (hold->file)
 		hold->file->lost_ns = world->mono_ns;
 }

@@ -70,10 +70,40 @@ static bool is_as_asked(const struct hold *hold, const struct wish *wish)
 		(wish->ttl_ms == NONE || wish->ttl_ms == hold->term.ttl_ms);
 }
 
+/* Returns true if a guard's hold on one of these names was broken within `ms`, and may still be open. */
+static bool is_dying(const struct hold *hold, const struct wish *wish, uint64_t ms)
+{
+	return hold->broken_life && world->mono_ns <= hold->ended_ns + ms * MS &&
+		(!hold->released || hold->mount_id != world->kernel.mount_id) &&
+		wishes_meet(&hold->wish, wish);
+}
+
+bool dying_bars(const struct wish *wish)
+{
+	for (unsigned i = 0; i < world->judge.n_holds; i++)
+		if (is_dying(&world->judge.holds[i], wish, 1000))
+			return true;
+	return false;
+}
+
+/* A new server does not know of the wait, and a failing log may have the line of the break late. */
+static void dying_check(const struct hold *hold)
+{
+	for (unsigned i = 0; i < world->judge.n_holds && !world->judge.failed_ns; i++) {
+		const struct hold *other = &world->judge.holds[i];
+
+		if (other->broken_life == world->lives && other->claimed && !other->released &&
+			!other->wish.bind && is_dying(other, &hold->wish, 900))
+			fail("the %s was granted while a guard may still kill its job",
+				hold_shown(hold));
+	}
+}
+
 void queue_granted(const struct log_entry *entry, struct hold *hold)
 {
 	struct request *request = request_of(entry);
 
+	dying_check(hold);
 	if (!request && hold->lease && !world->judge.power_lost)
 		fail("the %s was granted, but its request has ended", hold_shown(hold));
 	if (!request)
@@ -149,7 +179,8 @@ static bool is_ahead(const struct request *other, const struct request *request)
 void waiter_rests(const struct request *request)
 {
 	const struct wish *wish = &request->wish;
-	bool barred = holds_bar(wish) || freezes_bar(wish) || cooldowns_bar(wish, NONE);
+	bool barred = holds_bar(wish) || freezes_bar(wish) || cooldowns_bar(wish, NONE) ||
+		dying_bars(wish);
 
 	for (size_t i = 0; i < world->kernel.n_requests; i++) {
 		const struct request *other = &world->kernel.requests[i];

@@ -62,7 +62,7 @@ static bool meets_vacancy(const struct wish *wish)
 		if (is_vacant(&world->judge.holds[i]) &&
 			wishes_meet(&world->judge.holds[i].wish, wish))
 			return true;
-	return false;
+	return dying_bars(wish);
 }
 
 /* Returns true if a request may outlast its time: it meets such a hold, itself or through a chain of at most `groups` groups. */

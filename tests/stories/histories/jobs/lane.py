@@ -158,10 +158,12 @@ class Lane:
     def judge(self, kind: str, *others: str) -> None:
         """Called when the fault is over. Any others came with it, and have its column."""
         contest, answer, cell = self.contest, self.score.answer(self.recipe, kind), self.score.cell(self.recipe, kind)
-        if answer is Answer.LATE and self.job:
+        if answer in (Answer.SECOND, Answer.LATE) and self.job:
             self.await_end(self.job)
         elif self.job:
             self.linger(self.job)
+        if answer is Answer.SECOND and contest.overlap and self.came_early():
+            self.violate(f"overlap: {contest.overlap}, less than a second after the break")
         if answer is Answer.LOCAL and self.job and contest.overlap:
             self.try_locally(self.job)
         self.excused = self.score.may_lose(self.recipe, kind)
@@ -173,6 +175,11 @@ class Lane:
             self.score.blocked[cell] += blocked
         if answer is not Answer.YES or not self.is_clean():
             self.replace()
+
+    def came_early(self) -> bool:
+        """Returns true if an overlap began in the second after a break. An older release or a new server does not wait so long."""
+        calm = all(self.site.calm_since(self.struck, host) > time.monotonic() - self.struck - 0.01 for host in self.site.mounts)
+        return calm and not self.site.began_old and 0 <= self.contest.overlapped - self.struck < 0.9
 
     def linger(self, job: Job) -> None:
         """Keeps the job at work until a rival has its chance. If the lock was handed on, the rival only needs time to start."""
