@@ -196,7 +196,14 @@ static void release_advise(struct advice *advice, const struct reasons *reasons)
 		ask_advise(advice, reasons, holder, "to release it");
 	if (!own && reasons->role < ROLE_OWNER)
 		return;
-	if (!keepers_are_mixed(reasons->status))
+	const int64_t guard = victims_guard(holder);
+
+	if (guard)
+		advice_add(advice,
+			str("%sasks the job to stop; guard releases the lock when it has ended",
+				capacity),
+			"kill %" PRId64, guard);
+	else if (!keepers_are_mixed(reasons->status))
 		kill_advise(advice, holder, capacity);
 	force_advise(advice, victims_text(does, holder, name), name, holder);
 }
