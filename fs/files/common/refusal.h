@@ -82,6 +82,7 @@ struct refusal {
 	 * the pid of that lock's holder, or 0 if not known. */
 	bool lost;
 	int32_t lost_by;
+	bool rival;           /* another script has taken the lease; see scripts.h */
 	own_finder *find_own; /* as in struct asked */
 	enum deed deed;
 	uint32_t dir;

@@ -21,6 +21,7 @@ struct lease_file {
 	/* The file's inode number. It is 0 if the request is a FUSE CREATE, whose reply must also have the new
 	 * directory entry. */
 	uint64_t inode;
+	struct process_id script; /* from script_asks() */
 	uint32_t wait;   /* index of the open's carry_wait, if the open may wait; otherwise 0 */
 	unsigned writes; /* number of renewals by write(2) that the engine has not answered yet */
 	/* True if this open takes the lease or has taken it. A refused write to the file then releases the lease again. */

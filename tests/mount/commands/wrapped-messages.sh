@@ -38,7 +38,7 @@ misses ' 1 (notes|warnings)'
 
 fits 0 'lokt guard backup --overdue-after 26h -- true'
 misses '^ +lokt jobs will'
-code 0 lock build 10m --reason 'a build; and its tests'
+check "a step that has ended" sh -c '"$LOKT" lock build 10m --reason "a build; and its tests"; exit'
 offers 2 'lokt lock build' 'lokt renew build'
 sees 'reason "a build; and its tests"|^"a build; and its tests"'
 code 0 freeze 'prod-*' 1h

@@ -42,7 +42,7 @@ static int renew_refuse(const struct wish *wish, int err)
 		say("nobody holds %s; take it with: %s lock %s%s", wish->names, advice_lokt(),
 			wish->names, lease_terms_text(wish->ttl_ms, wish->label));
 		code = CODE_NOT_FOUND;
-	} else {
+	} else if (err != EPERM || !rival_say(&wish->mount, status, wish->label)) {
 		say("%s is %s; only its holder, or a command that runs under that hold, can renew it",
 			wish->names, foreign_text(&wish->mount, status, " to renew"));
 	}
