@@ -7,6 +7,7 @@
 #include <sys/statvfs.h>
 
 #include "fs/files/common/daemon.h"
+#include "fs/files/locks/hold_file.h"
 #include "fs/files/plain/file_lock.h"
 #include "fs/files/plain/plain.h"
 #include "fs/files/common/refusal.h"
@@ -147,13 +148,28 @@ void op_getlk(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi, struct 
 	file_lock_get(daemon_of(req), req, &call);
 }
 
+/* Handles flock(2) or fcntl(2). On a descriptor in locks/ whose hold is lost, a success would say that the caller has the lock. */
+static void lock_set(fuse_req_t req, const struct lock_call *call)
+{
+	struct daemon *daemon = daemon_of(req);
+	const struct handle *handle = handle_find(daemon, call->fh);
+	const struct hold *hold = handle && call->type != F_UNLCK ? hold_of(handle) : NULL;
+
+	if (!hold || host_holds(&daemon->host, hold->id)) {
+		file_lock_set(daemon, req, call);
+		return;
+	}
+	host_flush(&daemon->host); /* the line of the loss comes before the answer */
+	refuse_inode(req, ESTALE, DEED_WRITE, call->inode);
+}
+
 void op_setlk(
 	fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi, struct flock *lock, int waits)
 {
 	const struct lock_call call = call_of(ino, fi, lock, waits);
 
 	daemon_of(req)->oldest.fcntl = true;
-	file_lock_set(daemon_of(req), req, &call);
+	lock_set(req, &call);
 }
 
 void op_flock(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi, int op)
@@ -166,7 +182,7 @@ void op_flock(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi, int op)
 				       : F_WRLCK,
 		.waits = !(op & LOCK_NB)};
 
-	file_lock_set(daemon_of(req), req, &call);
+	lock_set(req, &call);
 }
 
 void op_flush(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)

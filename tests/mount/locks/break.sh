@@ -3,6 +3,7 @@
 # Breaking a hold.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
+need flock
 lokt_start
 
 expect 'unlink ENOENT' "unlink:$L/x"
@@ -30,6 +31,10 @@ same "the next holds" "$next" "$(status x .holder.pid)"
 same "the old holder reads" lost "$(jq -r .state <&9)"
 out=$( (echo renew >&9) 2>&1) && fail "the broken hold was renewed"
 [[ $out = *[Ss]tale* ]] || fail "wanted ESTALE: $out"
+out=$(flock 9 2>&1) && fail "flock succeeds on the broken hold"
+[[ $out = *[Ss]tale* ]] || fail "wanted ESTALE from flock: $out"
+check "why explains it" grep "the hold is lost" "$M/why"
+check "an unlock of the broken hold" flock -u 9
 expect 'unlink ESTALE' "unlink:$L/x@token=$token"
 same "the next still holds" "$next" "$(status x .holder.pid)"
 exec 9>&-
