@@ -51,6 +51,19 @@ wait $first || fail "the first backup's nested guard"
 wait $waiter || fail "the waiter says: $(<"$T/waiter")"
 code 0 exists backup
 
+# ---- a freeze there blocks too ----
+at_home 0 lokt freeze 'prod-*' 1h --label holidays --mount "$own"
+at_home 2 lokt guard other+prod-web -- false
+told "frozen by"
+told "on your own mount at $own"
+at_home 2 lokt lock prod-web -w 1m
+at_home 0 lokt guard prod-web --ignore-freeze holidays -- true
+lib_at_home lokt guard prod-web --wait --timeout 1m -- true >"$T/thawed" 2>&1 &
+waiter=$!
+wait_until 5 grep -q waiting "$T/thawed" || fail "the waiter says: $(<"$T/thawed")"
+at_home 0 lokt unfreeze 'prod-*' --label holidays --mount "$own"
+wait $waiter || fail "the waiter says: $(<"$T/thawed")"
+
 # ---- a mount that hangs, or is dead, stops no job ----
 mapfile -t pids < <(command jq '.daemon | .pid, .supervisor_pid' "$own/status.json")
 kill -STOP "${pids[@]}"

@@ -10,9 +10,11 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/spelling.h"
+#include "base/str.h"
 #include "client/proc/ancestor.h"
 #include "client/mount/caller.h"
 #include "client/cluster.h"
+#include "client/freeze.h"
 #include "client/mount/mount.h"
 #include "client/setup/mounts.h"
 #include "client/mount/request.h"
@@ -61,27 +63,42 @@ static bool is_same_cluster(const struct look *look)
 	return same;
 }
 
-/* Returns "NAME is held by …" for the first requested name that is blocked on the private mount, or "" if none is. Returns
- * NULL on failure. Runs in the child process of timed_call(). */
+/* Returns what blocks the request at one name of the private mount, and sets `*text` to words that follow "NAME is". */
+static enum private_state name_judge(
+	const struct look *look, const cJSON *status, const char *name, const char **text)
+{
+	const cJSON *freeze = freezes_last(status, look->request->ignore);
+
+	*text = freeze ? freeze_text(freeze, true) : obstacle_text(status);
+	if (!**text || (!freeze && is_shared(look, status)) || is_entered(look, status, name) ||
+		is_same_cluster(look))
+		return PRIVATE_FREE;
+	return freeze ? PRIVATE_FROZEN : PRIVATE_HELD;
+}
+
+/* Returns the worst state of the requested names as a digit, followed by "NAME is held by …" or the like. Returns NULL on failure.
+ * Runs in the child process of timed_call(). */
 static char *obstacle_read(const void *data)
 {
 	const struct look *look = data;
-	char name[NAME_MAX_LEN + 1], *text;
+	enum private_state worst = PRIVATE_FREE;
+	const char *sentence = "", *text;
+	char name[NAME_MAX_LEN + 1];
 
 	for (const char *names = look->request->names; names_next(&names, name);) {
 		cJSON *status = mount_status(&look->own, name);
 
 		if (!status)
 			return NULL;
-		const char *obstacle = obstacle_text(status);
-		const bool blocks = *obstacle && !is_shared(look, status) &&
-			!is_entered(look, status, name) && !is_same_cluster(look);
+		const enum private_state state = name_judge(look, status, name, &text);
 
+		if (state > worst) {
+			worst = state;
+			sentence = str("%s is %s", name, text);
+		}
 		cJSON_Delete(status);
-		if (blocks)
-			return asprintf(&text, "%s is %s", name, obstacle) < 0 ? NULL : text;
 	}
-	return strdup("");
+	return strdup(str("%d%s", worst, sentence));
 }
 
 static void unread_warn(const char *point, int err)
@@ -96,7 +113,7 @@ static void unread_warn(const char *point, int err)
 	warned = true;
 }
 
-/* Checks the requested locks on one private mount, with a time limit, and fills in `text` if one is held. Restores the action
+/* Checks the requested locks on one private mount, with a time limit, and fills in `text` if one is blocked. Restores the action
  * of SIGCHLD, which timed_call() changes, because the job must inherit the original. */
 static enum private_state state_read(char text[PRIVATE_TEXT], const struct look *look)
 {
@@ -104,16 +121,13 @@ static enum private_state state_read(char text[PRIVATE_TEXT], const struct look 
 
 	sigaction(SIGCHLD, NULL, &chld);
 	char *obstacle = timed_call(obstacle_read, look);
-	enum private_state state = PRIVATE_FREE;
+	const enum private_state state = obstacle ? *obstacle - '0' : PRIVATE_UNREAD;
 
-	if (!obstacle) {
+	if (!obstacle)
 		unread_warn(look->own.root, errno);
-		state = PRIVATE_UNREAD;
-	} else if (*obstacle) {
-		snprintf(
-			text, PRIVATE_TEXT, "%s on your own mount at %s", obstacle, look->own.root);
-		state = PRIVATE_HELD;
-	}
+	else if (state != PRIVATE_FREE)
+		snprintf(text, PRIVATE_TEXT, "%s on your own mount at %s", obstacle + 1,
+			look->own.root);
 	sigaction(SIGCHLD, &chld, NULL);
 	free(obstacle);
 	return state;
@@ -125,7 +139,7 @@ enum private_state private_look(char text[PRIVATE_TEXT], const struct mount *sys
 	struct look look = {.system = system, .request = request, .under_lease = under_lease};
 	enum private_state worst = PRIVATE_FREE;
 
-	for (size_t i = 0; worst != PRIVATE_HELD && mounts_passed(i, look.own.root); i++) {
+	for (size_t i = 0; worst < PRIVATE_HELD && mounts_passed(i, look.own.root); i++) {
 		const enum private_state state = state_read(text, &look);
 
 		if (state != PRIVATE_FREE)

@@ -1,4 +1,4 @@
-/* Checks whether a lock is held on one of the user's private mounts. Once a mount for all users exists, commands use that
+/* Checks whether a lock is held or frozen on one of the user's private mounts. Once a mount for all users exists, commands use that
  * mount, but an older job may still hold its lock on a private one. Two mounts do not exclude each other, so `lokt guard`
  * and `lokt lock` make this check first. */
 #ifndef TOOLS_PRIVATE_H
@@ -17,10 +17,11 @@ enum private_state {
 	/* One of the user's private mounts is dead or hangs. The requested locks are free on the others. */
 	PRIVATE_UNREAD,
 	PRIVATE_HELD,
+	PRIVATE_FROZEN,
 };
 
-/* Checks whether a requested lock is in use on one of the user's private mounts. `system` is the mount for all users,
- * which the command uses instead. If the result is PRIVATE_HELD, `text` gets a sentence that names the holder.
+/* Checks whether a requested lock is in use or frozen on one of the user's private mounts. `system` is the mount for all users,
+ * which the command uses instead. If so, `text` gets a sentence that names the holder or the freeze.
  *
  * A hold of an ancestor process is ignored. If `under_lease` is true, a lease with the request's owner label is ignored
  * too. The first mount that cannot be read causes a warning. */
