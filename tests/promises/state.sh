@@ -178,11 +178,13 @@ while read -r kind name owner uid token _; do
 		rm "$M/locks/$name@cooldown=$token"
 		is "cooldown $name can be cleared" 0 $? ;;
 	lease)
-		if [ "$uid" = "$(id -u)" ]; then # another user's can be removed only
+		if [ "$uid" = "$(id -u)" ]; then
 			touch "$M/leases/$name@owner=$owner"
 			is "lease $name can be renewed" 0 $?
+			rm "$M/leases/$name@owner=$owner"
+		else # another user's can only be broken
+			rm "$M/locks/$name@token=$token"
 		fi
-		rm "$M/leases/$name@owner=$owner"
 		is "lease $name can be released" 0 $? ;;
 	label)
 		rm "$M/freezes/$name@label=$owner"

@@ -339,8 +339,8 @@ ok "lokt audit verify -" bash -c '"$1" audit verify - <"$2"' bash "$lokt" "$M/au
 head -n 3 "$M/audit.jsonl" | sed '2s/start/stop/' >"$T/changed"
 code 1 "lokt audit verify of a changed one" "$lokt" audit verify "$T/changed"
 ok "lokt freeze" l freeze k
-ok "lokt freeze --ttl" l freeze k --ttl 5m
-ok "lokt freeze --json" l freeze k --json
+ok "lokt freeze --ttl" l freeze k --ttl 11m
+ok "lokt freeze --json" l freeze k --ttl 11m --json
 code 2 "a frozen lock" l lock k
 ok "lokt unfreeze" l unfreeze k
 code 3 "lokt unfreeze of none" l unfreeze k

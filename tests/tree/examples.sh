@@ -112,12 +112,12 @@ same "hosts done" 4 "$(cat "$T"/deploy.[12] | grep -c ': done')"
 check "the work went on elsewhere" test -e "$T/elsewhere"
 same "nothing stays frozen" "" "$(ls "$M/freezes")"
 refute "a step that fails" "$examples/deploy.sh" false web-0 web-1
-same "it stays frozen, and no more is changed" web-0 "$(ls "$M/freezes")"
+same "it stays frozen, and no more is changed" web-0@label=deploy "$(ls "$M/freezes")"
 hold busy web-2@shared
 "$examples/deploy.sh" echo web-2 >"$T/deploy.3" 2>&1 &
 deploy=$!
 wait_until 10 grep -q waiting "$T/deploy.3" || fail "no deploy: $(cat "$T/deploy.3")"
-rm "$M/freezes/web-2"
+rm "$M/freezes/web-2@label=deploy"
 let_go "$busy"
 wait $deploy
 same "a deploy whose freeze has ended" "1 web-2: not frozen" "$? $(sed 1d "$T/deploy.3")"

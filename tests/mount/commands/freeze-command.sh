@@ -22,7 +22,7 @@ check "lifted" "$LOKT" unfreeze x
 # Until a time: of the local zone unless it says another, and of tomorrow when it is over today.
 export TZ=XXX-5
 until_of() {
-	[[ $("$LOKT" freeze x --until "$1") = "x is frozen for "*", until 2"*" XXX" ]] ||
+	[[ $("$LOKT" freeze x --until "$1" --reason same) = "x is frozen for "*", until 2"*" XXX" ]] ||
 		fail "--until '$1' does not say when it ends"
 	status x .freeze.remaining_ms
 }
@@ -51,6 +51,7 @@ for command in "guard x -- true" "guard x --try -- true" "lock x" "why x" "statu
 	check "lokt $command says why" grep -q "frozen by [^ ]* (5s for new disks), thaws in" "$T/out"
 done
 check "audit too" grep -q "freeze .*5s for new disks" <("$LOKT" audit)
+check "lifted" "$LOKT" unfreeze x
 check "by the mount's default, with a reason" "$LOKT" freeze x --reason other
 same "the default" 600000 "$(status x .freeze.ttl_ms)"
 same "the reason" other "$(status x .freeze.reason)"

@@ -88,8 +88,12 @@ shows 'root has frozen it'
 other 4 freeze 'test-*'
 shows 'covers the whole prefix'
 other 0 lock x 1h
-code 0 freeze x 1d
+other 0 freeze x 1d --reason repairs
+code 0 freeze x 1h --reason repairs
+shows "you have shortened another user's freeze: x was frozen by $ada"
+other 4 unfreeze x
+shows 'root has frozen it'
+code 0 unfreeze x
 other 0 freeze x 1m
-shows "you have shortened another user's freeze: x was frozen by root"
 code 0 unfreeze x
 shows "you have lifted another user's freeze: x was frozen by $ada"

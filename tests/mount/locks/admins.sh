@@ -56,14 +56,15 @@ for admin in "$first" "$second"; do
 	expect_as "$admin" 'open EPERM' "open:wr+append:$E/l" write:2h
 	same "the TTL is hers" 3600000 "$(status l .holder.ttl_ms)"
 	check "anybody may look" as "$none" cat "$E/l"
-	expect_as "$admin" 'unlink OK' "unlink:$E/l"
+	expect_as "$admin" 'unlink EPERM' "unlink:$E/l"
+	expect_as "$admin" 'unlink OK' "unlink:$L/l@token=$(status l .holder.token)"
 	same "by whom" "force-break ${admin%%:*}" "$(events '.name == "l" and .event != "deny"' | tail -n 1 |
 		jq -r '"\(.event) \(.by_uid)"')"
 done
 
 # The mount's owner may too; the holder's user may from any process.
 expect_as $ada 'write OK' "open:wr+creat+trunc:$E/l" write:1h
-check "the owner removes a lease" rm "$E/l"
+check "the owner breaks a lease" rm "$L/l@token=$(status l .holder.token)"
 expect_as $ada 'write OK' "open:wr+creat+trunc:$E/l" write:1h
 expect_as $ada 'write OK' "open:wr:$M/renew" 'write:l 2h'
 same "renewed by its user" 7200000 "$(status l .holder.ttl_ms)"

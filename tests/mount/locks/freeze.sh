@@ -64,11 +64,11 @@ refute "rm of what is not frozen" rm "$F/x"
 expect 'unlink ENOENT' "unlink:$F/x"
 
 # The TTL ends: a thaw, and those who waited for it go on, in their order.
-check "freeze" eval 'echo 1h >"$F/y"'
+check "freeze" eval 'echo 1h repairs >"$F/y"'
 queue polite y@frozen=wait
 queue patient y@frozen=wait
 expect 'open EBUSY' "open:rw:$L/y"
-check "for a moment" eval 'echo 500ms >"$F/y"'
+check "for a moment" eval 'echo 500ms repairs >"$F/y"'
 granted "$polite"
 same "first come, first served" "" "$(said "$patient")"
 let_go "$polite"
@@ -84,10 +84,10 @@ check "the times of freeze and thaw are the TTL apart" jq -s -e '
 
 # Writing again changes the TTL, longer and shorter.
 check "freeze" eval 'echo 400ms >"$F/again"'
-check "longer" eval 'echo 1h >"$F/again"'
+check "longer" eval 'echo 1h repairs >"$F/again"'
 sleep 0.6
 check "still frozen" frozen again
-check "shorter" eval 'echo 200ms >"$F/again"'
+check "shorter" eval 'echo 200ms repairs >"$F/again"'
 wait_until 5 thawed again || fail "the shorter TTL does not count"
 
 # Without a TTL: the mount's default.
@@ -113,9 +113,9 @@ same "after a crash" "new disks" "$(reason why)"
 lokt_stop
 lokt_start freeze_ttl=700ms
 same "after a restart" "new disks" "$(reason why)"
-check "another reason" eval 'echo "1h newer disks" >"$F/why"'
+check "another reason" eval 'echo "3h newer disks" >"$F/why"'
 same "another reason" "newer disks" "$(reason why)"
-check "the default TTL" eval 'echo "default other disks" >"$F/why"'
+check "the default TTL" eval 'rm "$F/why" && echo "default other disks" >"$F/why"'
 same "its reason" "700 other disks" "$(events '.event == "freeze" and .name == "why"' | tail -n 1 |
 	jq -r '"\(.ttl_ms) \(.detail)"')"
 expect 'write EINVAL' "open:wr+creat+trunc:$F/long" "write:1h $(printf 'x%.0s' {1..128})"

@@ -60,7 +60,8 @@ wait_until 5 happened '.event == "deny" and .reason == "permission" and .uid == 
 	and .name == "free"' \
 	--argjson u $bob || fail "no denial with the reason permission"
 check "root freezes" eval 'echo 1h >"$M/freezes/x"'
-check "ada, who holds it, may lift that" as $ada rm "$M/freezes/x"
+step_as $ada "unlink:$M/freezes/x" EPERM
+check "root lifts that" rm "$M/freezes/x"
 check "root freezes all" eval 'echo 1h >"$M/freezes/@all"'
 step_as $ada "unlink:$M/freezes/@all" EPERM
 check "root thaws" rm "$M/freezes/@all"

@@ -24,7 +24,7 @@ check "renew" eval 'echo "z $two_hours" >"$M/renew"'
 same "which is renewed once for each" 2 "$(status z .holder.renewals)"
 
 # A line of its own means what it did.
-check "freeze" eval 'echo >>"$M/freezes/x"'
+check "freeze" eval 'rm "$M/freezes/x" && echo >>"$M/freezes/x"'
 same "an empty line freezes for the default" 60000 "$(ttl_of freezes/x)"
 expect 'write EINVAL' "open:wr:$M/renew" $'write:\n'
 banana=$'banana\n'

@@ -23,7 +23,7 @@ def commands() -> None:
     for text, ms in DURATIONS_MS.items():
         sh(f"lokt renew a '{text}' --owner o")
         same(text, ms, load("m/status/a.json")["holder"]["ttl_ms"])
-    sh("lokt freeze f --until tomorrow --reason r; echo 'default db work' >m/freezes/f")
+    sh("lokt freeze f --until tomorrow --reason r; lokt unfreeze f; echo 'default db work' >m/freezes/f")
     sh("lokt audit --since '10m ago' --name f | grep -q freeze")
     same("freeze", {"reason": "db work", "ttl_ms": 900_000}, load("m/freezes/f"))
     sh("cat m/locks/x@nonsense || grep -q nonsense m/why; lokt why | grep -q nonsense")

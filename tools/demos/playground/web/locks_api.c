@@ -117,6 +117,9 @@ static void freeze(struct http_request *request)
 					      *reason ? "--reason" : NULL, reason),
 				"Froze %s for %g s.", name, seconds),
 			"%s is frozen for %g s", name, seconds);
+	else if (errno == EEXIST)
+		http_error(request, 409, "seconds",
+			"%s: it is already frozen for longer; unfreeze it first", what);
 	else if (errno == EINVAL && fd < 0)
 		field_refuse(request, "name", "printable text");
 	else if (errno == EINVAL)

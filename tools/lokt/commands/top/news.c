@@ -147,6 +147,9 @@ static void done_say(struct top *top, const char *text)
 	else if (err == EINVAL && strchr(name, '/') && !spelling_is_path(name))
 		top_say(top, "cannot %s %s: it is not in run/ or files/; end its holder", verb,
 			name);
+	else if (err == EEXIST)
+		top_say(top, "%s is already frozen for longer; press u to lift that freeze first",
+			name);
 	else if (err != 0)
 		top_say(top, "%s: %s", name, strerror(err));
 	else if (strcmp(verb, "break") == 0)
