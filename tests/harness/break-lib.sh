@@ -32,9 +32,31 @@ handovers_check() {
 	breaks_late c
 	follows c sh -c 'true <"$0"' "$1/locks/other+c"
 
+	breaks_late d
+	follows d "$LOKT" guard d --timeout 50ms --mount "$1" -- true
+
 	# A guard that never kills its job delays the next one, but does not keep it out.
-	guard warned --on-lost warn -- ./work warned
-	code 0 unlock warned --force
-	code 0 guard warned --try --mount "$1" -- true
-	kill -KILL "$(<warned.pid)"
+	local name
+	for name in tried timed cancelled twice; do
+		guard $name --on-lost warn -- ./work $name
+	done
+	code 0 unlock tried --force
+	code 0 guard tried --try --mount "$1" -- true
+	code 0 unlock timed --force
+	code 0 guard timed --timeout 50ms --mount "$1" -- true
+
+	# A request that is cancelled meanwhile leaves no lease.
+	code 0 unlock cancelled --force
+	if ! timeout 0.4 "$LOKT" lock cancelled 1h --mount "$1"; then
+		code 0 guard cancelled --timeout 10s --mount "$1" -- true
+	fi
+
+	# A second break meanwhile either finds no holder, or ends the next job.
+	"$LOKT" guard twice --mount "$1" -- ./work second 2>second.err &
+	guards[second]=$!
+	wait_until 5 eval '[ "$(status twice ".waiters | length")" = 1 ]' || fail "the second job does not wait"
+	code 0 unlock twice --force
+	if "$LOKT" unlock twice --force; then
+		wait_until 10 lib_dead "${guards[second]}" || fail "the second job runs without the lock"
+	fi
 }
