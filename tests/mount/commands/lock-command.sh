@@ -16,7 +16,7 @@ same "a lease that outlived the command" "lease held $me 2400000" \
 expect 'open EAGAIN' "open:rw:$L/x@try"
 code 2 lock x
 told "x is already held by $me (lease, "
-told "; renew it with: lokt renew x"
+told "give each its own --owner; otherwise renew it with: lokt renew x"
 check "a shell can too" bash -c "echo 20m >>$M/leases/x"
 same "renewed" 1200000 "$(status x .holder.ttl_ms)"
 code 0 unlock x

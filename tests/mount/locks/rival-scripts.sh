@@ -45,6 +45,10 @@ step 0 'echo 5m >"$M/leases/x"; cat "$M/why"'
 told "another script has taken it, so give each run its own label with @owner="
 step 1 'echo 5m >"$M/leases/x" || rm "$M/leases/x"'
 step 1 'lokt lock x -q || echo 5m >>"$M/leases/x"'
+step 1 'lokt lock x -q || echo x 1s >"$M/renew"'
+step 4 'lokt lock w+x -q || lokt unlock x'
+echo 'lokt lock x -q || echo 5m >>"$M/leases/x"' >typed.sh
+refute "a script that is started at a terminal renews it" script -qec 'exec bash typed.sh' /dev/null
 is_uutils touch || step 1 'lokt lock x -q || touch -c "$M/leases/x"'
 bash -c 'lokt lock x -q && true; lokt unlock x' 2>said
 same "the code of a last command that replaces its shell" 4 $?
@@ -60,6 +64,22 @@ keep 'lokt lock x 30m --wait' 'lokt unlock x'
 wait $slow
 same "the late release" 4 $?
 keeper_ends
+
+# ---- two scripts that wait with --reenter take turns ----
+holder=
+hold holder x
+turns=()
+for count in 1 2; do
+	sh -c 'lokt lock x --reenter --wait -q && lokt unlock x; exit' &
+	turns+=($!)
+	wait_until 10 eval '[ "$(status x ".waiters | length")" = $count ]' || fail "script $count does not wait"
+done
+before=$(count '.event == "acquire"')
+let_go "$holder"
+for turn in "${turns[@]}"; do
+	wait "$turn" || fail "a script that has waited fails"
+done
+same "their grants" $((before + 2)) "$(count '.event == "acquire"')"
 
 # ---- one script, and separate steps ----
 step 0 'lokt lock x && { lokt lock x || lokt renew x; } && sh -c "lokt lock x --reenter && lokt unlock x; exit"'
