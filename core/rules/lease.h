@@ -30,7 +30,8 @@ void leases_by_wall(struct engine *engine);
 void lease_granted(const struct claim *lease);
 
 /* Returns the lease of another user that an admin's EVENT_LEASE_REMOVE breaks: the only one with the given label, or the only one
- * of all. Returns NULL if there is none. A host of this release sends no such event; see accident.h. */
+ * of all. Returns NULL if there is none. accident_check() refuses such a request first; the rule stays for older
+ * hosts and stored logs. */
 struct claim *lease_to_break(const struct engine *engine, const struct event *event);
 
 #endif

@@ -51,8 +51,8 @@ class Episode:
 
 class Site:
     def __init__(self, directory: str, build: str, hosts: int, ttl: int, old: Optional[str]) -> None:
-        self.began_old = old is not None  # on the last release
         """The hosts begin on the daemon `old`, if there is one."""
+        self.began_old = old is not None
         self.directory, self.build, self.ttl = directory, build, ttl
         self.grace_ms = max(5000, 800 * ttl)
         self.guard_help = command(f"{build}/lokt", "guard", "--help")
