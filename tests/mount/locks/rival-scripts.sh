@@ -81,6 +81,14 @@ for turn in "${turns[@]}"; do
 done
 same "their grants" $((before + 2)) "$(count '.event == "acquire"')"
 
+# ---- but the two waiters of one script share its lease ----
+hold holder x
+bash -c 'lokt lock x --reenter -w 1m -q & lokt lock x --reenter -w 1m -q && wait $! && lokt unlock x; exit' >said 2>&1 &
+both=$!
+wait_until 10 eval '[ "$(status x ".waiters | length")" = 2 ]' || fail "the script does not wait twice"
+let_go "$holder"
+wait $both || fail "the script says: $(<said)"
+
 # ---- one script, and separate steps ----
 step 0 'lokt lock x && { lokt lock x || lokt renew x; } && sh -c "lokt lock x --reenter && lokt unlock x; exit"'
 step 0 'lokt lock x'
