@@ -81,13 +81,16 @@ for turn in "${turns[@]}"; do
 done
 same "their grants" $((before + 2)) "$(count '.event == "acquire"')"
 
-# ---- but the two waiters of one script share its lease ----
-hold holder x
-bash -c 'lokt lock x --reenter -w 1m -q & lokt lock x --reenter -w 1m -q && wait $! && lokt unlock x; exit' >said 2>&1 &
-both=$!
-wait_until 10 eval '[ "$(status x ".waiters | length")" = 2 ]' || fail "the script does not wait twice"
-let_go "$holder"
-wait $both || fail "the script says: $(<said)"
+# ---- nor does a waiter re-enter the lease of a script that has passed it ----
+code 0 freeze x 1h --label holidays
+sh -c 'lokt lock x --reenter --wait -q && lokt unlock x; exit' &
+frozen=$!
+wait_until 10 eval '[ "$(status x ".waiters | length")" = 1 ]' || fail "the script does not wait"
+keep 'lokt lock x --ignore-freeze holidays' 'lokt unlock x'
+same "the waiters" 1 "$(status x '.waiters | length')"
+keeper_ends
+code 0 unfreeze x --label holidays
+wait $frozen || fail "the script that has waited fails"
 
 # ---- one script, and separate steps ----
 step 0 'lokt lock x && { lokt lock x || lokt renew x; } && sh -c "lokt lock x --reenter && lokt unlock x; exit"'
