@@ -39,6 +39,10 @@ same "the advice of lock and unlock" 2 "$(grep -c 'another script has taken it.*
 refute "the rival is told to renew or break the lease" grep -E 'lokt renew|--force' said
 step 2 'lokt lock x --reenter'
 told "--owner"
+bash -c 'exec lokt lock x --wait' 2>waiter.said &
+wait_until 10 grep -q 'if another run has taken it.*--owner' waiter.said || fail "a waiting rival is told: $(<waiter.said)"
+kill $!
+wait $!
 step 4 'lokt lock x -q || lokt renew x'
 step 4 'out=$(lokt lock x -w 0.1 2>&1) || (lokt unlock x; exit)'
 step 0 'echo 5m >"$M/leases/x"; cat "$M/why"'

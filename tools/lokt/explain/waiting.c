@@ -128,6 +128,10 @@ static void notice_say(
 		say("%s is %s; waiting for the lease of your own label %s%s; "
 		    "give each job a label of its own; only if this is a repeat of the job that took the lease, add --reenter",
 			name, text, caller.owner, place);
+	else if (waiting->deed == DEED_LEASE && !*request->owner)
+		say("%s is %s; waiting for your own lease%s; if another run has taken it, give each its own --owner; "
+		    "otherwise release it with: %s unlock %s",
+			name, text, place, advice_lokt(), name);
 	else
 		say("%s is %s; waiting for your own lease%s; release it with: %s unlock %s%s", name,
 			text, place, advice_lokt(), name, str_opt(" --owner ", request->owner));
