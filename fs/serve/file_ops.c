@@ -148,7 +148,8 @@ void op_getlk(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi, struct 
 	file_lock_get(daemon_of(req), req, &call);
 }
 
-/* Handles flock(2) or fcntl(2). On a descriptor in locks/ whose hold is lost, a success would say that the caller has the lock. */
+/* Handles flock(2) or fcntl(2). It fails on a descriptor in locks/ whose hold is lost, so that the caller does not believe
+ * that it has the lock. */
 static void lock_set(fuse_req_t req, const struct lock_call *call)
 {
 	struct daemon *daemon = daemon_of(req);
