@@ -53,6 +53,14 @@ static unsigned least(unsigned a, unsigned b)
 	return a < b ? a : b;
 }
 
+bool word_is_flag(const char *text, const char *name)
+{
+	const size_t len = strlen(name);
+
+	return strncmp(text, "--", 2) == 0 && strncmp(text + 2, name, len) == 0 &&
+		(text[2 + len] == '\0' || text[2 + len] == '=');
+}
+
 /* This is the optimal string alignment distance. */
 unsigned word_distance(const char *a, size_t rows, const char *b)
 {

@@ -26,6 +26,9 @@ bool word_is_printable(const char *text);
  * `word`. */
 const char *word_quote(char word[WORD_QUOTED], const char *text);
 
+/* Returns true if the argument `text` is the long flag `name`, written in full as --NAME or --NAME=VALUE. */
+bool word_is_flag(const char *text, const char *name);
+
 /* Returns the edit distance between `a[0..rows)` and `b`: the number of insertions, deletions, replacements and swaps
  * of adjacent letters. `b` must be in lower case, while `a` may have capitals. */
 unsigned word_distance(const char *a, size_t rows, const char *b);

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "cluster_options.h"
+#include "core/base/word.h"
 #include "foreign.h"
 #include "fs/store/directory.h"
 #include "fs/system/message.h"
@@ -131,13 +132,30 @@ static int flag_refuse(const char *flag)
 	return OPTIONS_USAGE;
 }
 
-int options_parse(struct options *options, int argc, char **argv)
+/* Returns the next flag as getopt_long() does, but returns 0 after a message if a long flag is abbreviated. */
+static int flag_next(int argc, char **argv)
 {
 	static const struct option longs[] = {{"foreground", no_argument, NULL, 'f'},
 		{"debug", no_argument, NULL, 'd'}, {"help", no_argument, NULL, 'h'},
 		{"version", no_argument, NULL, 'V'}, {"upgrade", no_argument, NULL, 'U'},
 		{"state", required_argument, NULL, 's'}, {"admins", required_argument, NULL, 'a'},
 		{"base", required_argument, NULL, 'b'}, {"options", no_argument, NULL, 'R'}, {0}};
+	int named = -1;
+	const int c = getopt_long(argc, argv, "fdhVo:", longs, &named);
+
+	if (named < 0)
+		return c;
+	const char *text = argv[optind - 1] == optarg ? argv[optind - 2] : argv[optind - 1];
+
+	if (word_is_flag(text, longs[named].name))
+		return c;
+	message(LOG_ERR, "flags cannot be abbreviated; instead of '%.*s', write --%s",
+		(int)strcspn(text, "="), text, longs[named].name);
+	return 0;
+}
+
+int options_parse(struct options *options, int argc, char **argv)
+{
 	const char *list = NULL, *next = NULL; /* an -o, and the operand after it */
 	int c, code;
 
@@ -147,8 +165,9 @@ int options_parse(struct options *options, int argc, char **argv)
 		if (def->preset)
 			def->parse(def, def->preset, options);
 	opterr = 0;
-	while ((c = getopt_long(argc, argv, "fdhVo:", longs, NULL)) != -1) {
+	while ((c = flag_next(argc, argv)) != -1) {
 		switch (c) {
+		case 0: return OPTIONS_USAGE;
 		case 'd': options->debug = true; /* fall through */
 		case 'f': options->foreground = true; break;
 		case 'U': options->upgrade = true; break;

@@ -9,7 +9,7 @@
 job() {
 	mkfifo "$1.go"
 	# shellcheck disable=SC2016 # the inner shell expands it
-	guard "$1" --gra=1h -- sh -c 'echo $$ >"$1.pid"; : <"$1.go"
+	guard "$1" --grace=1h -- sh -c 'echo $$ >"$1.pid"; : <"$1.go"
 		env -u LOKT_TOKEN "$0" guard "$@" --reenter -- touch "$1.ran"' "$LOKT" "$@"
 }
 

@@ -64,13 +64,33 @@ for word in statsu:status gaurd:guard unlok:unlock stat:status lits:list; do
 done
 code 64 status x --josn
 told "there is no flag '--josn'; the nearest is --json"
-code 64 guard x --re -- true
-told "several flags begin with '--re'; spell it out"
 code 64 deploy status
 told "the command comes first: lokt status deploy"
 code 64 status x --nothing
 told "there is no flag '--nothing' (see lokt status --help)"
 code 64 status -j x
+
+# ---- only whole names ----
+for case in 'guard x --max 1 -- true:--max-time' 'guard --slot=1 x -- true:--slots' 'guard x --ov 1h true:--overdue-after' \
+	'guard x --re -- true:--reason or --retry or --reenter' 'lock x --own me:--owner' '--js status:--json' \
+	'audit --fol:--follow' 'version --he:--help' 'demo mosaic --gri 4x4:--grid'; do
+	# shellcheck disable=SC2086
+	code 64 ${case%:*}
+	told "flags cannot be abbreviated; instead of '--"
+	told "', write ${case#*:} (see"
+done
+code 64 status --=x
+code 0 guard x --nonblocking --reason --max -- true --max
+for words in 'guard whole --overdue 1h -- true' 'lock whole --overdue=1h' 'declare whole --overdue 1h'; do
+	# shellcheck disable=SC2086
+	code 0 $words
+done
+for case in --vers:--version --opt:--options '--stat /none:--state'; do
+	# shellcheck disable=SC2086
+	"$LOKTFS" ${case%:*} "$T/none" >"$T/said" 2>&1
+	same "loktfs ${case%:*}" 64 $?
+	told "', write ${case#*:}"
+done
 
 # ---- values ----
 for ttl in 31d 5w -1 '' 5parsecs 31536000 1m1h 1h30; do

@@ -13,6 +13,7 @@
 #include "children.h"
 #include "holder.h"
 #include "core/base/linux.h"
+#include "core/base/word.h"
 #include "base/json.h"
 #include "base/output.h"
 #include "base/processes.h"
@@ -157,7 +158,6 @@ bool guard_has_argument(int64_t pid, const char *word)
 	return false;
 }
 
-/* The flag may be abbreviated, down to --on. */
 bool guard_only_warns(int64_t pid)
 {
 	char line[4096];
@@ -165,9 +165,9 @@ bool guard_only_warns(int64_t pid)
 	bool warns = false;
 
 	for (size_t at = 0; at < len && strcmp(line + at, "--") != 0; at += strlen(line + at) + 1) {
-		const size_t flag = strcspn(line + at, "="), value = at + flag + 1;
+		const size_t value = at + sizeof("--on-lost");
 
-		if (flag >= strlen("--on") && strncmp(line + at, "--on-lost", flag) == 0)
+		if (word_is_flag(line + at, "on-lost"))
 			warns = value < len && strcmp(line + value, "warn") == 0;
 	}
 	return warns;
