@@ -123,6 +123,13 @@ uint64_t note_tokens(int dir)
 	return tokens_said(&line);
 }
 
+bool note_tokens_confirms(int dir, uint64_t mark)
+{
+	const uint64_t noted = note_tokens(dir);
+
+	return noted > 0 && noted <= mark + TOKENS_AHEAD;
+}
+
 /* The file is kept ahead of `mark`, because a full disk may refuse a later write even to this short file. Btrfs does, and so does
  * an XFS on which the file shares its block with a copy. The number that is there is then still high enough. */
 int note_tokens_raise(int dir, uint64_t mark)

@@ -30,6 +30,9 @@ bool note_is_damaged(int dir, const char *name);
 /* The number; 0 if it is not known. */
 uint64_t note_tokens(int dir);
 
+/* Returns true if the number is known, and was not raised for a later limit than `mark`. */
+bool note_tokens_confirms(int dir, uint64_t mark);
+
 /* Makes sure that the number is at least `mark`, and is synced. Returns 0 or an errno. */
 int note_tokens_raise(int dir, uint64_t mark);
 
@@ -47,7 +50,7 @@ bool note_end_read(int dir, struct chain_head *head);
 void note_end_write(int dir, const struct chain_head *head);
 
 /* Returns the offset up to which the log was last synced, or 0 if that is not known. It is kept in an extended attribute of
- * the directory, and only decides how a lost end is reported. */
+ * the directory, and tells the end that a power failure has cut off from damage. */
 uint64_t note_synced(int dir);
 
 /* Notes that offset. Call it before the sync: ext4 and XFS then commit the note with the lines, so it does not lag behind a

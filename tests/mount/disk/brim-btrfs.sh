@@ -36,6 +36,22 @@ for round in 1 2 3; do
 done
 lokt_stop
 
+# ---- a power failure after which the file "end" names lines that the log has lost ----
+brim_make btrfs
+lokt_start
+same "grants that are not synced" 100 "$(brim_grants 100 0)"
+first=$(<"$S/end")
+check "the file end names them" wait_until 10 eval 'brim_grants 1 0 >/dev/null; [ "$(<"$S/end")" != "$first" ]'
+token=$(brim_token) || exit
+file=$(lib_stored | tail -n 1)
+truncate -s "$(head -n -20 "$file" | wc -c)" "$file"
+brim_fill
+brim_cut
+brim_writer_start
+check "the daemon misses them" grep -q 'as in a power failure' "$T/daemon.log"
+within "the token after lost lines" $((token + 1)) $((1 << 53)) "$(brim_token)"
+lokt_stop
+
 # ---- the state of a release that marks nothing, with a backup of hard links ----
 unmarking=$(brim_release 0.12.0) || exit
 brim_make btrfs

@@ -42,7 +42,8 @@ scene() {
 	eval "$2"
 	: >"$T/daemon.log"
 	lokt_launch lease_ttl=1h
-	[ "$(jq .token <>"$L/job")" -gt "$token" ] || fail "$1: a token repeats"
+	next=$(jq .token <>"$L/job")
+	[ "$next" -gt "$token" ] || fail "$1: a token repeats"
 	"$LOKT" --mount "$M" doctor >"$T/said"
 }
 calm() {
@@ -67,8 +68,12 @@ upgrade() {
 
 lokt_launch lease_ttl=1h
 calm zeros 'lose $synced'
+# After a longer jump the daemon would have to rewrite the file "tokens", which a full Btrfs refuses.
+within "the tokens skipped" 1 1000000 $((next - token))
 check "the log has the loss" happened '.event == "corrupt-break" and .detail == "end-missing"'
 calm half-line 'lose $synced; printf "{\"seq" | dd of="$file" bs=1 seek=$synced conv=notrunc status=none'
+calm later-checkpoint 'lose $synced; printf "%020d\n" $((token + 12000000)) >"$S/tokens"'
+within "the tokens skipped if the file knows a later checkpoint" 12000000 13000000 $((next - token))
 warns garbage 'lose $synced; echo junk >>"$file"'
 # The note must have reached the disk with the lease.
 warns confirmed 'lose $((synced - 1))'
