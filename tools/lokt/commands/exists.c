@@ -23,8 +23,9 @@
 
 #define PAUSE_MAX_MS 500 /* between two looks of lokt wait */
 
-/* Finds out whether the lock has a holder. Returns CODE_OK, or the exit code after a message. */
-static int held_ask(const struct target *target, bool *held)
+/* Finds out whether the lock has a holder. Returns CODE_OK, or the exit code after a message. A PID file or a mkdir
+ * lock in use is an error for `command`, since it has no holder but is not free either. */
+static int held_ask(const struct target *target, const char *command, bool *held)
 {
 	cJSON *status;
 
@@ -34,8 +35,10 @@ static int held_ask(const struct target *target, bool *held)
 	if (!status)
 		return refusal_say(&target->mount, DEED_READ, target->name, errno, 0);
 	*held = json_is(status, "state", "held");
+	const bool unlocked_file = !*held && json_object(status, "file");
+
 	cJSON_Delete(status);
-	return CODE_OK;
+	return unlocked_file && reasons_warn_lockfile(target, command) ? CODE_ERROR : CODE_OK;
 }
 
 int exists_main(int argc, char **argv)
@@ -63,7 +66,7 @@ int exists_main(int argc, char **argv)
 	if (code != CODE_OK)
 		return code;
 	vacancies_await(&target.mount, target.name);
-	code = held_ask(&target, &held);
+	code = held_ask(&target, "exists", &held);
 	if (code != CODE_OK)
 		return code;
 	if (json) {
@@ -87,7 +90,7 @@ static int free_await(const struct target *target, int64_t timeout_ms)
 	int code;
 
 	vacancies_await(&target->mount, target->name);
-	while ((code = held_ask(target, &held)) == CODE_OK && held) {
+	while ((code = held_ask(target, "wait", &held)) == CODE_OK && held) {
 		const int64_t waited_ms = monotonic_ms() - start_ms;
 
 		if (timeout_ms != DURATION_NONE && waited_ms >= timeout_ms) {
@@ -97,8 +100,6 @@ static int free_await(const struct target *target, int64_t timeout_ms)
 		}
 		poll(NULL, 0, (int)MIN(10 + waited_ms / 10, PAUSE_MAX_MS));
 	}
-	if (code == CODE_OK)
-		reasons_warn_lockfile(target, "wait");
 	return code;
 }
 

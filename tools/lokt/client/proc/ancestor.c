@@ -48,11 +48,3 @@ bool ancestor_has_hold(const cJSON *holder, const char *name, bool strict)
 	}
 	return false;
 }
-
-bool ancestor_has_pid(int64_t pid)
-{
-	for (int64_t ancestor = process_self(); ancestor > 0; ancestor = process_parent(ancestor))
-		if (ancestor == pid)
-			return true;
-	return false;
-}

@@ -3,7 +3,6 @@
 #define TOOLS_ANCESTOR_H
 
 #include <stdbool.h>
-#include <stdint.h>
 
 #include <cjson/cJSON.h>
 
@@ -11,8 +10,5 @@
  * the lock `name`. With `strict`, only the holder's pid or this process's own LOKT_TOKEN can identify the hold. Without
  * it, an ancestor's LOKT_TOKEN or start time can too, and several holders may then match. */
 bool ancestor_has_hold(const cJSON *holder, const char *name, bool strict);
-
-/* Returns true if `pid` is this process or one of its ancestors. */
-bool ancestor_has_pid(int64_t pid);
 
 #endif

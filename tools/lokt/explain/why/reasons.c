@@ -15,7 +15,6 @@
 #include "base/duration.h"
 #include "explain/event.h"
 #include "client/log/history.h"
-#include "client/proc/ancestor.h"
 #include "client/proc/holder.h"
 #include "base/json.h"
 #include "client/proc/keeper.h"
@@ -185,8 +184,8 @@ bool reasons_host_is_gone(const struct reasons *reasons, const cJSON *item)
 		!cluster_has_name(reasons->cluster, json_text(item, "host"));
 }
 
-/* Returns true for a mkdir lock in use, or for a file that names a running process other than an ancestor. USE_LIVE alone
- * is not enough, since an idle flock file can be open or have a running creator. */
+/* Returns true for a mkdir lock in use, or for a file that names a running process. USE_LIVE alone is not enough,
+ * since an idle flock file can be open or have a running creator. */
 static bool is_live_lockfile(const struct reasons *reasons)
 {
 	const struct clues *clues = &reasons->lockfile.clues;
@@ -195,23 +194,26 @@ static bool is_live_lockfile(const struct reasons *reasons)
 		return false;
 	if (json_is(json_object(reasons->status, "file"), "type", "folder"))
 		return true;
-	return clues->life == LIFE_ALIVE && !clues->guessed && !ancestor_has_pid(clues->outer);
+	return clues->life == LIFE_ALIVE && !clues->guessed;
 }
 
-void reasons_warn_lockfile(const struct target *target, const char *command)
+bool reasons_warn_lockfile(const struct target *target, const char *command)
 {
 	struct reasons reasons;
 	char word[WORD_QUOTED];
 
 	if (!*target->path)
-		return;
-	if (reasons_ask(&reasons, target) == 0 && is_live_lockfile(&reasons))
+		return false;
+	const bool live = reasons_ask(&reasons, target) == 0 && is_live_lockfile(&reasons);
+
+	if (live)
 		say("%s is in use: %s; "
 		    "lokt %s knows only flock and fcntl locks, not PID files or mkdir locks; "
 		    "to check this one: %s why %s",
 			target->name, reasons.lockfile.because, command, advice_lokt(),
 			word_quote(word, target->name));
 	reasons_finish(&reasons);
+	return live;
 }
 
 void reasons_finish(struct reasons *reasons)

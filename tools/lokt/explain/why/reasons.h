@@ -36,8 +36,9 @@ void reasons_finish(struct reasons *reasons);
 /* Returns true if the holder, freeze or cooldown `item` comes from a host that is no longer in the cluster. */
 bool reasons_host_is_gone(const struct reasons *reasons, const cJSON *item);
 
-/* Warns if the target is a PID file or a mkdir lock in use, which `command` does not take for a lock. */
-void reasons_warn_lockfile(const struct target *target, const char *command);
+/* Warns if the target is a PID file or a mkdir lock in use, which `command` does not take for a lock. Returns true if it
+ * is. */
+bool reasons_warn_lockfile(const struct target *target, const char *command);
 
 /* Prints them for a person. */
 void reasons_print(const struct reasons *reasons);
