@@ -17,6 +17,8 @@
 #include "client/mount/mount.h"
 #include "client/records.h"
 #include "client/mount/timed_call.h"
+#include "core/base/spec.h"
+#include "core/base/text.h"
 #include "explain/frozen.h"
 
 #define DAY_MS (24LL * 3600 * 1000)
@@ -36,12 +38,25 @@ struct page_variant {
 
 struct counts {
 	size_t trouble, acked, watched, held, waiting, frozen; /* numbers of rows */
+	size_t unmatched; /* the number of the page's patterns that match no row */
 };
 
-static struct counts counts_of(const struct job_rows *rows)
+/* Returns true if no job matches `pattern`. Returns false if the mount is down, because its jobs are then unknown. */
+static bool is_unmatched(const struct page *page, const char *pattern)
 {
+	for (size_t i = 0; i < page->rows->count; i++)
+		if (pattern_matches(pattern, page->rows->all[i].name))
+			return false;
+	return page->sample->records != NULL;
+}
+
+static struct counts counts_of(const struct page *page)
+{
+	const struct job_rows *rows = page->rows;
 	struct counts counts = {0};
 
+	for (int i = 0; i < page->npatterns; i++)
+		counts.unmatched += is_unmatched(page, page->patterns[i]);
 	for (size_t i = 0; i < rows->count; i++) {
 		const struct job_row *row = &rows->all[i];
 
@@ -59,6 +74,8 @@ static struct counts counts_of(const struct job_rows *rows)
 static const char *verdict_spell(
 	char out[LINE_TEXT], const struct page *page, const struct counts *counts)
 {
+	const char *selected = page->npatterns > 0 ? "selected " : "";
+
 	if (!page->sample->records) {
 		strcpy(out, "The mount is down or not ready");
 	} else if (!page->sample->current) {
@@ -68,14 +85,22 @@ static const char *verdict_spell(
 	} else if (counts->trouble > 0) {
 		snprintf(out, LINE_TEXT, "%zu job%s in trouble", counts->trouble,
 			counts->trouble == 1 ? "" : "s");
+	} else if (counts->unmatched > 0) {
+		snprintf(out, LINE_TEXT, "%zu %s no job", counts->unmatched,
+			counts->unmatched == 1 ? "name matches" : "names match");
 	} else if (counts->acked > 0) {
-		snprintf(out, LINE_TEXT, "No job in trouble, %zu acknowledged", counts->acked);
+		snprintf(out, LINE_TEXT, "No %sjob in trouble, %zu acknowledged", selected,
+			counts->acked);
 		return "plain";
 	} else if (counts->watched > 0) {
-		strcpy(out, "All watched jobs are well");
+		snprintf(out, LINE_TEXT, "%s watched jobs are well",
+			*selected ? "The selected" : "All");
 		return "good";
+	} else if (page->rows->count > 0) {
+		snprintf(out, LINE_TEXT, "No %sjob is watched", selected);
+		return "plain";
 	} else {
-		strcpy(out, page->rows->count > 0 ? "No job is watched" : "No jobs to show");
+		strcpy(out, "No jobs to show");
 		return "plain";
 	}
 	return "bad";
@@ -100,6 +125,21 @@ static void head_put(struct markup *markup, const struct page *page, const struc
 			{"waiting", numeral_of(counts->waiting).text},
 			{"frozen", numeral_of(counts->frozen).text});
 	markup_put(markup, "head-end", NULL);
+}
+
+/* Prints the template `part` with a list of the page's patterns. If `unmatched` is true, it lists only those that match
+ * no job. Prints nothing if the list is empty. */
+static void patterns_put(
+	struct markup *markup, const struct page *page, const char *part, bool unmatched)
+{
+	struct text list = {0};
+
+	for (int i = 0; i < page->npatterns; i++)
+		if (!unmatched || is_unmatched(page, page->patterns[i]))
+			text_printf(&list, "%s%s", list.len ? ", " : "", page->patterns[i]);
+	if (list.len > 0)
+		MARKUP(markup, part, {"patterns", str("%.*s", (int)list.len, list.data)});
+	text_finish(&list);
 }
 
 static void hosts_put(struct markup *markup, const cJSON *cluster)
@@ -137,10 +177,12 @@ static void page_variant_put(struct markup *markup, const struct page_variant *v
 {
 	const struct page *page = variant->page;
 	const struct sample *sample = page->sample;
-	const struct counts counts = counts_of(page->rows);
+	const struct counts counts = counts_of(page);
 	struct cards cards = {markup, page->rows, variant->brief};
 
 	head_put(markup, page, &counts);
+	patterns_put(markup, page, "filter", false);
+	patterns_put(markup, page, "unmatched", true);
 	if (!sample->current)
 		MARKUP(markup, sample->records ? "cut-off" : "notice", {"text", sample->said});
 	if (sample->refuses)
@@ -153,7 +195,7 @@ static void page_variant_put(struct markup *markup, const struct page_variant *v
 		hosts_put(markup, json_object(sample->status, "cluster"));
 	if (page->rows->count > 0)
 		chart_put(markup, page->rows, variant->lanes, variant->lane_bytes);
-	if (sample->current && page->rows->count == 0)
+	if (sample->current && page->rows->count == 0 && page->npatterns == 0)
 		MARKUP(markup, "empty", {"lokt", advice_lokt()});
 	if (page->more > 0)
 		MARKUP(markup, "more", {"count", numeral_of(page->more).text},

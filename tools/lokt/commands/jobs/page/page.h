@@ -13,6 +13,9 @@ struct page {
 	/* The mount's status and job records. Its member `records` is NULL if the mount is down. */
 	const struct sample *sample;
 	const struct job_rows *rows; /* the rows that the page shows */
+	/* The names and prefixes that have selected the rows. `npatterns` is 0 if the page is about all jobs. */
+	char *const *patterns;
+	int npatterns;
 	size_t more; /* the number of rows that were left out, which --all would show */
 	/* When the timeline begins, in ms since 1970; NULL for the default. */
 	const int64_t *since_ms;
