@@ -31,6 +31,7 @@ struct party party_of(const cJSON *item)
 		.lease = json_is(item, "kind", "lease") && position == 0,
 		.inherited = keeper != 0,
 		.dead = json_is(item, "pid_status", "dead"),
+		.run_lost = json_true(item, "rebooted"),
 		.shared = json_is(item, "mode", "shared"),
 		.orphan = json_true(item, "orphan")};
 }

@@ -31,6 +31,9 @@ struct party {
 	bool lease;     /* true for a granted lease, which belongs to no process */
 	bool inherited; /* true if `pid` has inherited the hold from the process that took it */
 	bool dead;      /* true if the process that took the lock has ended */
+	/* True for a run of `guard --grace` whose host has rebooted. It still has the lock, but will never report an
+	 * outcome. */
+	bool run_lost;
 	bool shared, orphan;
 };
 

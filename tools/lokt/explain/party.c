@@ -119,7 +119,7 @@ const char *keeper_text(const struct party *holder)
 	const int64_t keeper = json_int(holder->json, "kept_by", 0);
 	const char *who = "a process that cannot be seen";
 
-	if (json_true(holder->json, "rebooted"))
+	if (holder->run_lost)
 		return "its host has rebooted, so the run is lost";
 	if (!holder->orphan)
 		return heir_text(holder);

@@ -26,10 +26,12 @@ const char *left_text(int64_t ms)
 
 struct party own_party(const struct job_row *row, const char *key)
 {
-	json_each(item, row->lock.json, key)
-		if (json_true(row->record, "declared") ||
-			json_int(item, "uid", -1) == json_int(row->record, "uid", 0))
-			return party_of(item);
+	json_each(item, row->lock.json, key) {
+		const struct party party = party_of(item);
+
+		if (job_row_owns(row, &party))
+			return party;
+	}
 	return party_of(NULL);
 }
 

@@ -16,7 +16,7 @@ const char *since_text(const struct job_row *row, int64_t ms);
 const char *left_text(int64_t ms);
 
 /* Returns the job's own entry among the "holders" or the "waiters" of its lock, as `key` selects. That is the first entry
- * of the job's user, or of any user if the job's watch comes from a declaration. */
+ * for which job_row_owns() is true. */
 struct party own_party(const struct job_row *row, const char *key);
 
 /* Returns a phrase such as "running 2m" if the job is watched, is running, and is its lock's only holder. Otherwise

@@ -127,17 +127,22 @@ static void declarations_add(struct job_rows *rows, const cJSON *records)
 	qsort(rows->all, rows->count, sizeof(*rows->all), name_compare);
 }
 
+bool job_row_owns(const struct job_row *row, const struct party *party)
+{
+	return !row->watch || json_true(row->record, "declared") ||
+		party->uid == json_int(row->record, "uid", 0);
+}
+
 /* Stores the status of the row's lock. A lost run will never report an outcome, so the job is no longer ok. */
 static void row_lock_set(struct job_row *row, const cJSON *lock)
 {
-	const bool of_all_users = !row->watch || json_true(row->record, "declared");
-
 	row->lock = lock_of(lock);
-	json_each(holder, lock, "holders")
-		if (json_true(holder, "rebooted") &&
-			(of_all_users ||
-				json_int(holder, "uid", -1) == json_int(row->record, "uid", 0)))
+	json_each(holder, lock, "holders") {
+		const struct party party = party_of(holder);
+
+		if (party.run_lost && job_row_owns(row, &party))
 			row->lost = holder;
+	}
 	if (row->lost && row->health != HEALTH_OVERDUE && row->health != HEALTH_FAILED)
 		row->health = HEALTH_UNTOLD;
 }

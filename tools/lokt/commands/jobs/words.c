@@ -14,6 +14,7 @@
 #include "clauses.h"
 #include "client/declared.h"
 #include "client/records.h"
+#include "core/base/run_result.h"
 
 #define RUNS_TEXT 128 /* room for the marks of all runs of a record */
 
@@ -129,9 +130,9 @@ struct job_words job_words_of(const struct job_row *row)
 
 static const char *run_mark(char run, bool utf8)
 {
-	if (run == 's')
+	if (run == RUN_SUCCEEDED)
 		return utf8 ? "·" : ".";
-	if (run == 'f')
+	if (run == RUN_FAILED)
 		return utf8 ? "✗" : "x";
 	return "?";
 }

@@ -64,7 +64,7 @@ void cell_print(const char *text, int width)
 
 void cell_print_last(const char *text, int width, const struct run *run)
 {
-	const bool red = run_failed(run) && output_colour(stdout);
+	const bool red = run_result(run) == RUN_FAILED && output_colour(stdout);
 
 	fputs(red ? "\033[" RED "m" : "", stdout);
 	cut_print(text, width);

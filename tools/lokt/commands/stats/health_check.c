@@ -12,7 +12,6 @@
 #include "cell.h"
 #include "client/mount/label.h"
 #include "client/records.h"
-#include "core/base/outcome.h"
 #include "report.h"
 
 static const struct verdict ok = {CODE_OK, "ok", "ok"};
@@ -41,10 +40,10 @@ void health_check_add(
 		return;
 	check->last = *run;
 	check->gaps = coverage->gaps;
-	if (run->outcome == OUTCOME_EXIT) {
+	if (run_result(run) == RUN_SUCCEEDED) {
 		check->success = *run;
 		check->success_ms = run_end_ms(run);
-	} else if (!run_failed(run)) {
+	} else if (run_result(run) == RUN_UNTOLD) {
 		check->untold_ms = run_end_ms(run);
 	}
 }
@@ -63,9 +62,9 @@ void health_check_backdate(struct health_check *check, const cJSON *records)
 
 static const struct verdict *run_judge(const struct run *run)
 {
-	if (run->outcome == OUTCOME_EXIT)
+	if (run_result(run) == RUN_SUCCEEDED)
 		return &ok;
-	return run_failed(run) ? &failed : &untold;
+	return run_result(run) == RUN_FAILED ? &failed : &untold;
 }
 
 /* Returns the verdict on the job's last logged run. If the log has a gap after that run, the verdict is "incomplete",
@@ -139,7 +138,7 @@ static void job_summary_merge(struct health_check *check, const struct job_summa
 	if (check->last.state == RUN_OUTCOME && !check->running)
 		check->last.state = RUN_GRANTED;
 	if (summary->success_ms > check->success_ms) {
-		const bool latest = check->last.outcome == OUTCOME_EXIT;
+		const bool latest = run_result(&check->last) == RUN_SUCCEEDED;
 
 		check->success = latest ? check->last : (struct run){0};
 		check->success_ms = summary->success_ms;
@@ -204,7 +203,7 @@ void health_check_spell(
 			text_put(text, "; no known success");
 		else if (!one->success.token || one->success_ms < run_end_ms(&one->success))
 			age_spell(text, "last success", one->success_ms, now_ms);
-		else if (one->last.outcome != OUTCOME_EXIT)
+		else if (run_result(&one->last) != RUN_SUCCEEDED)
 			run_spell(text, "last success", &one->success, now_ms);
 		if (one->running)
 			text_printf(text, "; %" PRIu64 " running", one->running);

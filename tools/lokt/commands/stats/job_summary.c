@@ -32,15 +32,21 @@ static uint32_t outcome_of(const cJSON *last)
 	return OUTCOME_NONE;
 }
 
+/* Copies how the run `last` of a job's record ended into `run`. */
+static void ending_fill(struct run *run, const cJSON *last)
+{
+	run->outcome = outcome_of(last);
+	run->lost = run->outcome == OUTCOME_NONE && json_is(last, "result", "failed");
+}
+
 static void run_fill(struct run *run, const cJSON *last, bool cluster)
 {
 	*run = (struct run){.state = state_of(last),
 		.token = (uint64_t)json_int(last, "token", 0),
 		.at_ms = record_time_ms(last, "ended_ts") - json_int(last, "held_ms", 0),
 		.waited_ms = RUN_UNKNOWN,
-		.held_ms = json_int(last, "held_ms", 0),
-		.outcome = outcome_of(last)};
-	run->lost = run->outcome == OUTCOME_NONE && json_is(last, "result", "failed");
+		.held_ms = json_int(last, "held_ms", 0)};
+	ending_fill(run, last);
 	snprintf(run->reason, sizeof(run->reason), "%s", json_text(last, "reason"));
 	snprintf(run->owner, sizeof(run->owner), "%s", json_text(last, "owner"));
 	snprintf(run->host, sizeof(run->host), "%s", cluster ? json_text(last, "host") : "");
@@ -67,13 +73,13 @@ static void record_add(struct job_summary *summary, const cJSON *record, bool cl
 {
 	const cJSON *last = json_object(record, "last");
 	const int64_t ended_ms = record_time_ms(last, "ended_ts");
-	const char *runs = json_text(record, "runs"), *success = strrchr(runs, 's');
+	const char *runs = json_text(record, "runs"), *success = strrchr(runs, RUN_SUCCEEDED);
 
 	if (ended_ms > run_end_ms(&summary->last)) {
 		run_fill(&summary->last, last, cluster);
 		summary->last.uid = json_true(record, "declared") ? -1 : json_int(record, "uid", 0);
 	}
-	if (strchr(success ? success : runs, 'u'))
+	if (strchr(success ? success : runs, RUN_UNTOLD))
 		summary->untold_ms = MAX(summary->untold_ms, ended_ms);
 	summary->success_ms = MAX(summary->success_ms, record_time_ms(record, "last_success_ts"));
 }
@@ -112,10 +118,8 @@ void job_summary_outcome(struct run *run, const cJSON *records, const char *name
 	json_each(record, records, "jobs") {
 		const cJSON *last = json_object(record, "last");
 
-		if (!json_is(record, "name", name) ||
-			json_int(last, "token", -1) != (int64_t)run->token)
-			continue;
-		run->outcome = outcome_of(last);
-		run->lost = run->outcome == OUTCOME_NONE && json_is(last, "result", "failed");
+		if (json_is(record, "name", name) &&
+			json_int(last, "token", -1) == (int64_t)run->token)
+			ending_fill(run, last);
 	}
 }

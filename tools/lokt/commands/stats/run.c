@@ -26,15 +26,15 @@ const char *run_state_word(enum run_state state)
 	return words[state];
 }
 
-bool run_failed(const struct run *run)
+enum run_result run_result(const struct run *run)
 {
-	return run->outcome > OUTCOME_EXIT || run->lost;
+	return run_result_decide(run->outcome, run->lost);
 }
 
 bool run_counts(const struct run *run)
 {
 	if (run->state == RUN_OUTCOME)
-		return run_failed(run);
+		return run_result(run) == RUN_FAILED;
 	return run->state < RUN_ENDS && !run->returned && !run->counted;
 }
 

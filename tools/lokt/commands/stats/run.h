@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "base/spelling.h"
+#include "core/base/run_result.h"
 
 #define RUN_UNKNOWN (-1) /* stands for a duration that the audit log does not give */
 #define RUN_WORD 24      /* buffer size for run::reason and for the text of run_outcome() */
@@ -73,8 +74,8 @@ struct run {
 /* Returns the name of a state for the JSON output, such as "released". */
 const char *run_state_word(enum run_state state);
 
-/* Returns true if the job ended with an exit code other than 0 or by a signal, or has lost its hold. */
-bool run_failed(const struct run *run);
+/* Returns whether the run has succeeded or failed. A run that is still in progress is RUN_UNTOLD. */
+enum run_result run_result(const struct run *run);
 
 /* Returns true if `run` is the event by which a job's run is counted as a success or a failure. Each run has one such
  * event. That is the end of its hold, unless the job reported a failure earlier. */

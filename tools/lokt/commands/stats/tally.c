@@ -57,7 +57,7 @@ static bool figures_add(struct figures *figures, const struct run *run)
 		grant_uncount(figures, run);
 		return true;
 	}
-	figures->failed += run_counts(run) && run_failed(run);
+	figures->failed += run_counts(run) && run_result(run) == RUN_FAILED;
 	if (run->state == RUN_OUTCOME)
 		return true;
 	if (run->state <= RUN_HELD)

@@ -10,7 +10,6 @@
 #include <sys/param.h>
 
 #include "client/freeze.h"
-#include "core/base/outcome.h"
 
 #define NOTABLE_MS 1000 /* a shorter wait or slowdown gets no note */
 
@@ -191,9 +190,9 @@ static void refusal_see(const struct lanes *lanes, struct lane *lane, const stru
 
 static enum mark end_mark(const struct run *run)
 {
-	if (run_failed(run))
+	if (run_result(run) == RUN_FAILED)
 		return MARK_FAILED;
-	return run->outcome == OUTCOME_NONE ? MARK_UNTOLD : MARK_OK;
+	return run_result(run) == RUN_UNTOLD ? MARK_UNTOLD : MARK_OK;
 }
 
 static void end_see(struct sorter *sorter, struct lane *lane, const struct run *run)
