@@ -52,6 +52,7 @@ static int renew_replay(struct engine *engine, const struct record *record)
 
 	if (!claim || (claim->kind == HOLD_LEASE && record->ttl_ms == TIME_NONE))
 		return ERR_CORRUPT;
+	claim->job = record->run.job;
 	claim->ttl_ms = record->ttl_ms;
 	claim->until_wall_ms = 0;
 	if (claim->ttl_ms != TIME_NONE)
@@ -228,6 +229,8 @@ bool record_is_owed(const struct record *records, size_t i)
 
 static int settings_replay(struct engine *engine, const struct record *record)
 {
+	if (record->kind == RECORD_SETTINGS) /* the claims of a checkpoint have met its settings */
+		claims_meet_settings(engine, &record->settings);
 	if (record->settings.rules)
 		engine->settings = record->settings;
 	return jobs_note(engine, record, NULL, "");
@@ -307,6 +310,7 @@ static void renewal_undo(struct engine *engine, const struct record *record)
 	engine->counters.renewals--;
 	if (!claim)
 		return; /* it was released in the same batch */
+	claim->job = record->old_job;
 	claim->ttl_ms = record->old_ttl_ms;
 	claim->until_wall_ms = record->old_until_ms;
 	claim->renewals--;

@@ -53,8 +53,9 @@ void hold_lose(struct engine *engine, struct claim *claim);
 void hold_force_break(
 	struct engine *engine, struct claim *claim, const struct event *event, struct effects *fx);
 
-/* Gives a TTL a new start and answers. TIME_NONE: with the TTL it has. */
-void claim_renew(
+/* Gives a TTL a new start and answers. TIME_NONE: with the TTL it has. Returns the renewal's record, or NULL if
+ * it is refused for event::unlogged. */
+struct record *claim_renew(
 	struct engine *engine, struct claim *claim, const struct event *event, struct effects *fx);
 
 #endif

@@ -202,6 +202,8 @@ static int job_update_apply(struct engine *engine, const struct job_update *upda
 		}
 		if (declared && update->run && record->token >= declared->first_token)
 			run_add(engine, declared, update);
+		if (names_have(record->no_run_of, name))
+			continue;
 		if (!job && spares.user)
 			job = spare_enter(engine, &spares, i, record->wall_ms);
 		if (job && update->run)

@@ -12,6 +12,8 @@
  *   a name in declared/ creates, changes or ends the record of a declared watch, see declared_watch.h
  *   ack, job-forget     see job_command.h
  *
+ * An outcome, an end or a denial leaves out the user's own records of the names in its record::no_run_of.
+ *
  * The records keep their own copy of `max_jobs`, as of the last applied line. An eviction therefore needs no line, and does not
  * depend on where a batch ends. If there is no memory for a new record, the hold still ends, and its run is missing until the
  * next replay. */

@@ -31,7 +31,7 @@ static struct claim *orphan_find(const struct engine *engine, uint64_t id, enum 
 static void orphan_prune(
 	struct engine *engine, struct claim *claim, const struct event *event, struct effects *fx)
 {
-	struct record *record = claim_record(claim, fx, RECORD_AUTO_PRUNE, &event->now);
+	struct record *record = claim_run_record(engine, claim, fx, RECORD_AUTO_PRUNE);
 
 	record->reason = event->same_boot ? REASON_UNKNOWN : REASON_REBOOT;
 	if (!event->same_boot) /* CLOCK_MONOTONIC has begun again: by the wall, at most */

@@ -150,7 +150,8 @@ void refusal_note(struct engine *engine, const struct record *denial)
 	while (names_next(&names, name)) {
 		struct job *job = job_watched(engine, name, denial->uid);
 
-		if (!job || (job->first_token && denial->reason == REASON_DECLARED))
+		if (!job || names_have(denial->no_run_of, name) ||
+			(job->first_token && denial->reason == REASON_DECLARED))
 			continue;
 		job->past.refused_ms = denial->wall_ms;
 		job->past.refusal = denial->reason;

@@ -33,7 +33,7 @@ void trouble_import(struct job *job, const struct record *record);
 void watch_set(struct engine *engine, struct job *job, uint64_t overdue_ms, int64_t now_ms);
 
 /* Applies a RECORD_DENY: saves the time and the reason in the record of each watched job that was kept from starting.
- * Ignores a denial that a cooldown has caused. */
+ * Ignores a visitor's denial, and one that a cooldown has caused. */
 void refusal_note(struct engine *engine, const struct record *denial);
 
 /* Extends the deadlines of watched jobs when a freeze ends (RECORD_THAW or RECORD_UNFREEZE). A job whose deadline passed

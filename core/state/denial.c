@@ -14,6 +14,7 @@ struct key {
 	uint32_t uid;
 	enum reason reason;
 	uint64_t cooldown; /* as record::cooldown */
+	bool visitor;      /* a visitor's denials are counted apart from those of the job */
 };
 
 struct denial {
@@ -38,6 +39,8 @@ int denial_compare(const void *key, const struct tree_node *node)
 		return a->reason < b->reason ? -1 : 1;
 	if (a->cooldown != b->cooldown)
 		return a->cooldown < b->cooldown ? -1 : 1;
+	if (a->visitor != b->visitor)
+		return a->visitor ? 1 : -1;
 	return strcmp(a->names, b->names);
 }
 
@@ -50,7 +53,8 @@ static struct denial *denial_create(struct engine *engine, const struct key *key
 
 	if (!denial)
 		return NULL;
-	*denial = (struct denial){.key = {denial->names, key->uid, key->reason, key->cooldown}};
+	*denial = (struct denial){.key = *key};
+	denial->key.names = denial->names;
 	memcpy(denial->names, key->names, len);
 	timer_init(&denial->timer);
 	timer_set(&engine->quiets, &denial->timer, end_ns);
@@ -74,15 +78,26 @@ static struct record *denial_record(
 	record->uid = key->uid;
 	record->reason = key->reason;
 	record->cooldown = key->cooldown;
+	if (key->visitor)
+		jobs_no_run_of(engine, key->names, key->uid, record->no_run_of);
 	if (key->reason == REASON_FROZEN && settings_have_version_6(&engine->settings))
 		record->running = jobs_are_running(engine, key->names, key->uid);
 	return record;
 }
 
-bool deny_for(struct engine *engine, const char *names, const struct actor *who, enum reason reason,
-	uint64_t cooldown, uint64_t waited_ms, const char *more, struct effects *fx)
+static bool is_visitor(const struct engine *engine, const char *names, uint32_t uid)
 {
-	struct key key = {names, who->uid, reason, cooldown};
+	char no_run_of[SPEC_MAX + 1];
+
+	jobs_no_run_of(engine, names, uid, no_run_of);
+	return *no_run_of != '\0';
+}
+
+bool deny_for(struct engine *engine, const char *names, const struct actor *who, enum reason reason,
+	struct denial_note note, const char *more, struct effects *fx)
+{
+	const bool visitor = note.may_be_visitor && is_visitor(engine, names, who->uid);
+	struct key key = {names, who->uid, reason, note.cooldown, visitor};
 	struct tree_node *node = tree_find(&engine->denials, &key);
 
 	engine->counters.denials[reason]++;
@@ -90,8 +105,8 @@ bool deny_for(struct engine *engine, const char *names, const struct actor *who,
 		struct denial *denial = container_of(node, struct denial, by_key);
 
 		denial->count++;
-		if (waited_ms > denial->waited_ms)
-			denial->waited_ms = waited_ms;
+		if (note.waited_ms > denial->waited_ms)
+			denial->waited_ms = note.waited_ms;
 		denial->pid = who->process.pid;
 		denial->host = who->process.host;
 		strcpy(denial->owner, who->owner);
@@ -102,7 +117,7 @@ bool deny_for(struct engine *engine, const char *names, const struct actor *who,
 	strcpy(record->owner, who->owner);
 	record->pid = who->process.pid;
 	record->host = who->process.host;
-	record->waited_ms = waited_ms;
+	record->waited_ms = note.waited_ms;
 	record->more = more;
 	if (reason != REASON_SUPERSEDED) /* each of those is a job that will never run */
 		denial_create(engine, &key, deadline_after(engine->now.mono_ns, WINDOW_MS));
@@ -112,7 +127,7 @@ bool deny_for(struct engine *engine, const char *names, const struct actor *who,
 bool deny(struct engine *engine, const char *names, const struct actor *who, enum reason reason,
 	const char *more, struct effects *fx)
 {
-	return deny_for(engine, names, who, reason, 0, 0, more, fx);
+	return deny_for(engine, names, who, reason, (struct denial_note){0}, more, fx);
 }
 
 void denial_quiet(struct engine *engine, struct timer *timer, struct effects *fx)
@@ -151,6 +166,8 @@ void denials_write(const struct engine *engine, struct text *text)
 		part.uid = denial->key.uid;
 		part.reason = denial->key.reason;
 		part.cooldown = denial->key.cooldown;
+		if (denial->key.visitor)
+			strcpy(part.no_run_of, denial->names);
 		part.count = denial->count;
 		part.waited_ms = denial->waited_ms;
 		part.pid = denial->pid;
@@ -162,7 +179,8 @@ void denials_write(const struct engine *engine, struct text *text)
 
 int denial_restore(struct engine *engine, const struct record *part)
 {
-	const struct key key = {part->names, part->uid, part->reason, part->cooldown};
+	const struct key key = {
+		part->names, part->uid, part->reason, part->cooldown, *part->no_run_of != '\0'};
 	struct denial *denial;
 
 	if (part->until_ns == NEVER || tree_find(&engine->denials, &key))

@@ -13,9 +13,15 @@ struct denial;
 bool deny(struct engine *engine, const char *names, const struct actor *who, enum reason reason,
 	const char *more, struct effects *fx);
 
-/* The same, with record::cooldown and record::waited_ms. A line with a count has the longest wait. */
+/* What the denial of a request for a lock says besides. */
+struct denial_note {
+	uint64_t cooldown, waited_ms; /* as in struct record */
+	bool may_be_visitor;          /* the request lacks run_note::job */
+};
+
+/* Does what deny() does, for a request for a lock. A line with a count has the longest wait. */
 bool deny_for(struct engine *engine, const char *names, const struct actor *who, enum reason reason,
-	uint64_t cooldown, uint64_t waited_ms, const char *more, struct effects *fx);
+	struct denial_note note, const char *more, struct effects *fx);
 
 /* Ends the second of the denial whose timer this is. Adds at most one record. */
 struct timer;

@@ -24,7 +24,7 @@ struct health job_health(
 	const struct engine *engine, const struct job *job, int64_t now_ms, uint32_t mount_uid);
 
 /* Returns true if a watched job holds any of the locks `names` now. Only the jobs of the user `uid` count, and those
- * whose `overdue=` comes from a declaration. A lease counts only if `lokt guard --grace` has taken it. */
+ * whose `overdue=` comes from a declaration. A visitor never counts, and a lease only if `lokt guard --grace` has taken it. */
 bool jobs_are_running(const struct engine *engine, const char *names, uint32_t uid);
 
 /* The functions below read only the job's record and the declarations, so a rule may use them while it applies a log

@@ -64,6 +64,31 @@ struct job *job_watched(const struct engine *engine, const char *name, uint32_t 
 	return job && job->overdue_ms ? job : NULL;
 }
 
+static bool admits_visitors(const struct engine *engine, const struct job *job)
+{
+	return !job->first_token && settings_have_version_7(&engine->settings);
+}
+
+void jobs_no_run_of(
+	const struct engine *engine, const char *names, uint32_t uid, char no_run_of[SPEC_MAX + 1])
+{
+	char name[NAME_MAX_LEN + 1], *at = no_run_of;
+
+	*at = '\0';
+	while (names_next(&names, name)) {
+		const struct job *job = job_watched(engine, name, uid);
+
+		if (job && admits_visitors(engine, job))
+			at = stpcpy(stpcpy(at, at > no_run_of ? "+" : ""), name);
+	}
+}
+
+bool job_has_claim(const struct engine *engine, const struct job *job, const struct claim *claim)
+{
+	return (job->first_token || claim->user == job->user) &&
+		(claim->job || !admits_visitors(engine, job));
+}
+
 uint32_t job_uid(const struct engine *engine, const struct job *job)
 {
 	struct declaration found;

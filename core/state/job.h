@@ -1,6 +1,10 @@
 /* Stores one record for each job. A job is all runs under one lock name by one user. A job is watched if it has
  * `overdue=`, the longest time that it may go without a success. A declared watch is a file in declared/ with
- * `overdue=`. rules/jobs.h says what changes a record. */
+ * `overdue=`. rules/jobs.h says what changes a record.
+ *
+ * From version 7 of the rules on, a request with neither `overdue=` nor `every=` is a visitor at each name that its own user
+ * watches. A visitor only uses the lock, as a restore uses that of a backup, so nothing that happens to it changes the job's
+ * record or health. A declared watch has no visitors. The watch may begin or end during the hold, and the watch at the end decides. */
 #ifndef CORE_JOB_H
 #define CORE_JOB_H
 
@@ -8,6 +12,7 @@
 #include "core/base/tree.h"
 #include "record.h"
 
+struct claim;
 struct engine;
 struct user;
 
@@ -79,6 +84,13 @@ struct job *job_declared(const struct engine *engine, const char *name);
 /* Returns the watched job that counts the runs of `name` by the user `uid`, or NULL. A job whose `overdue=` comes from a
  * declaration takes precedence over the user's own. */
 struct job *job_watched(const struct engine *engine, const char *name, uint32_t uid);
+
+/* Writes those of `names` at which a request of `uid` with neither `overdue=` nor `every=` is a visitor, joined by '+'. */
+void jobs_no_run_of(
+	const struct engine *engine, const char *names, uint32_t uid, char no_run_of[SPEC_MAX + 1]);
+
+/* Returns true if a claim on the name of a watched job belongs to that job, and not to a visitor or another user. */
+bool job_has_claim(const struct engine *engine, const struct job *job, const struct claim *claim);
 
 /* Returns the uid of a job's user. If the job's `overdue=` comes from a file in declared/, returns that file's owner. */
 uint32_t job_uid(const struct engine *engine, const struct job *job);

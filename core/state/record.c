@@ -80,6 +80,7 @@ void record_init(struct record *record, enum record_kind kind, int64_t wall_ms)
 	record->slot.count = 0;
 	record->names[0] = record->owner[0] = record->boot[0] = record->mount[0] = '\0';
 	record->label[0] = record->detail[0] = record->old_owner[0] = record->old_detail[0] = '\0';
+	record->no_run_of[0] = '\0';
 	if (kind >= RECORD_CHECKPOINT)
 		record->change = (struct change){0};
 	if (kind >= RECORD_KINDS || kind == RECORD_WATCH)
@@ -297,7 +298,7 @@ static uint32_t exit_read(struct scan *scan)
 
 static size_t string_room(const struct member *member)
 {
-	if (member->offset == AT(names))
+	if (member->offset == AT(names) || member->offset == AT(no_run_of))
 		return sizeof(((struct record *)0)->names);
 	if (member->offset == AT(owner))
 		return sizeof(((struct record *)0)->owner);

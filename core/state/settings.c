@@ -31,6 +31,7 @@ void settings_change(struct engine *engine, const struct event *event, struct ef
 	if (engine->thaws.armed.root && !settings_have_version_6(&engine->settings) &&
 		settings_have_version_6(event->settings))
 		freeze_touch(engine, NULL); /* the teams of declarations change */
+	claims_meet_settings(engine, event->settings);
 	engine->settings = *event->settings;
 	record = effects_record(fx, RECORD_SETTINGS, event->now.wall_ms);
 	record->uid = event->who.uid;

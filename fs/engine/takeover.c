@@ -6,6 +6,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "core/rules/hosts.h"
 #include "core/state/node.h"
 #include "files.h"
 #include "fs/system/message.h"
@@ -53,6 +54,8 @@ static int part_take(void *context, const struct record *part)
 		return OK;
 	if (record.kind == RECORD_ACQUIRE && record.token < takeover->next_token)
 		record.token = host_next_token(takeover->host);
+	/* A log from before version 7 of the rules does not say which leases are visitors, so none is. */
+	record.run.job |= !settings_have_version_7(hosts_settings(takeover->other->engine));
 	err = engine_replay(takeover->host->engine, &record);
 	if (err == ERR_CORRUPT)
 		lease_lose(takeover, part);

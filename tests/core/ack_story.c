@@ -19,7 +19,7 @@ static void it_lasts_until_the_next_failure(void)
 		"[     0] alice < OK\n");
 	CHECK(!in_trouble(w, "job") && shows(w, "job", "\"acked\":{\"uid\":1001,\"ts\":"));
 	CHECK(shows(w, "job", "\"runs\":\"f\",\"failures\":1,\"last_success_ts\":null"));
-	runs(w, "alice/g", "job", OUTCOME_NONE);
+	runs(w, "alice/g", "job@overdue=1h", OUTCOME_NONE);
 	CHECK(in_trouble(w, "job") && shows(w, "job", "\"acked\":null"));
 	world_destroy(w);
 }

@@ -34,7 +34,7 @@ static void a_success_counts_when_the_hold_ends(void)
 	struct world *w = world_create();
 
 	runs(w, "alice", "job@overdue=1h", FAILURE);
-	const uint64_t id = opens(w, "alice/g", "job");
+	const uint64_t id = opens(w, "alice/g", "job@overdue=1h");
 
 	concludes(w, id, SUCCESS);
 	advance(w, HOUR);
@@ -52,7 +52,7 @@ static void the_end_can_still_report_a_failure(void)
 
 	concludes(w, id, SUCCESS);
 	ends(w, id, FAILURE);
-	concludes(w, opens(w, "alice/g", "job@ttl=1s"), SUCCESS);
+	concludes(w, opens(w, "alice/g", "job@ttl=1s,overdue=1h"), SUCCESS);
 	advance(w, 1000);
 	CHECK(shows(w, "job", TROUBLE ",\"runs\":\"ff\""));
 	world_destroy(w);
@@ -77,13 +77,13 @@ static void an_old_success_ends_nothing_that_came_later(void)
 {
 	struct world *w = world_create();
 	const uint64_t id = opens(w, "alice/g", "job@shared,overdue=1h");
-	const uint64_t other = opens(w, "alice/g", "job@shared");
+	const uint64_t other = opens(w, "alice/g", "job@shared,overdue=1h");
 
 	concludes(w, id, SUCCESS);
 	concludes(w, other, SUCCESS);
 	advance(w, 2 * HOUR);
-	runs(w, "alice", "job@shared", SUCCESS);
-	runs(w, "alice", "job@shared", FAILURE);
+	runs(w, "alice", "job@shared,overdue=1h", SUCCESS);
+	runs(w, "alice", "job@shared,overdue=1h", FAILURE);
 	ends(w, id, SUCCESS);
 	CHECK(in_trouble(w, "job") && shows(w, "job", "\"overdue\":false"));
 	acks(w, "alice", "job");
@@ -125,15 +125,15 @@ static void silence_of_a_guard_is_trouble(void)
 
 	runs(w, "alice", "job@overdue=1h", OUTCOME_NONE);
 	CHECK(!in_trouble(w, "job"));
-	const uint64_t id = opens(w, "alice/g", "job");
+	const uint64_t id = opens(w, "alice/g", "job@overdue=1h");
 
 	CHECK(!in_trouble(w, "job"));
 	ends(w, id, OUTCOME_NONE);
-	runs(w, "alice", "job", OUTCOME_NONE);
+	runs(w, "alice", "job@overdue=1h", OUTCOME_NONE);
 	CHECK(in_trouble(w, "job") && shows(w, "job", "\"uuu\",\"failures\":0,\"untold\":true"));
-	runs(w, "alice/g", "job", SUCCESS);
+	runs(w, "alice/g", "job@overdue=1h", SUCCESS);
 	CHECK(!in_trouble(w, "job"));
-	opens(w, "alice/g", "job");
+	opens(w, "alice/g", "job@overdue=1h");
 	world_restart(w, true, true);
 	CHECK(in_trouble(w, "job"));
 	world_destroy(w);
@@ -146,7 +146,7 @@ static void the_lease_of_a_run_is_known_by_its_label(void)
 	takes(w, "alice", "job@overdue=1h", "1m");
 	removes(w, "alice", "job");
 	CHECK(!in_trouble(w, "job"));
-	takes(w, "alice", "job@owner=a:grace-0123456789", "1m");
+	takes(w, "alice", "job@owner=a:grace-0123456789,overdue=1h", "1m");
 	removes(w, "alice", "job@owner=a:grace-0123456789");
 	CHECK(in_trouble(w, "job"));
 	world_destroy(w);

@@ -16,14 +16,14 @@ static struct world *world_nightly(void)
 static void is_stopped(struct world *w, uint64_t ms)
 {
 	advance(w, ms);
-	CHECK(got(w, opens(w, "alice", "job"), ERR_FROZEN));
+	CHECK(got(w, opens(w, "alice", "job@overdue=26h"), ERR_FROZEN));
 }
 
 static void a_hang_is_not_excused(void)
 {
 	struct world *w = world_nightly();
 
-	opens(w, "alice", "job");
+	opens(w, "alice", "job@overdue=26h");
 	freezes(w, "root", "*", "30h");
 	is_stopped(w, DAY);
 	advance(w, 3 * HOUR);
@@ -37,9 +37,9 @@ static void a_plain_lease_or_another_user_is_no_run(void)
 {
 	struct world *w = world_nightly();
 
-	takes(w, "alice", "job@shared", "3d");
+	takes(w, "alice", "job@shared,overdue=26h", "3d");
 	opens(w, "bob", "job@shared");
-	takes(w, "alice", "job@shared,owner=a:grace-0123456789", "3d");
+	takes(w, "alice", "job@shared,owner=a:grace-0123456789,overdue=26h", "3d");
 	freezes(w, "root", "job", "3d");
 	advance(w, 2 * DAY);
 	CHECK(in_trouble(w, "job"));
@@ -57,7 +57,7 @@ static void the_thaw_raises_no_alarm(void)
 	is_stopped(w, DAY);
 	is_stopped(w, DAY);
 	advance(w, 26 * HOUR);
-	opens(w, "alice", "job");
+	opens(w, "alice", "job@overdue=26h");
 	CHECK(!in_trouble(w, "job") && shows(w, "job", "\"overdue\":false"));
 	advance(w, 1);
 	CHECK(in_trouble(w, "job"));
@@ -73,9 +73,9 @@ static void a_run_that_passes_has_the_earned_time(void)
 	runs(w, "root", "job@overdue=26h", SUCCESS);
 	freezes(w, "root", "job@label=x", "9d");
 	advance(w, DAY);
-	CHECK(got(w, opens(w, "root", "job"), ERR_FROZEN));
+	CHECK(got(w, opens(w, "root", "job@overdue=26h"), ERR_FROZEN));
 	advance(w, 26 * HOUR);
-	CHECK(got(w, opens(w, "root", "job@ignore=x"), OK));
+	CHECK(got(w, opens(w, "root", "job@ignore=x,overdue=26h"), OK));
 	CHECK(!in_trouble(w, "job"));
 	advance(w, 1);
 	CHECK(in_trouble(w, "job"));
@@ -237,7 +237,8 @@ static void a_success_in_the_future_earns_no_time(void)
 	freezes(w, "root", "job", "2h");
 	advance(w, HOUR);
 	opens(w, "alice", "job@overdue=9d");
-	is_stopped(w, HOUR / 2);
+	advance(w, HOUR / 2);
+	CHECK(got(w, opens(w, "alice", "job@overdue=9d"), ERR_FROZEN));
 	unfreezes(w, "root", "job");
 	CHECK(in_trouble(w, "job"));
 	world_destroy(w);
@@ -254,7 +255,7 @@ static struct world *world_declared_in_freeze(
 	advance(w, 25 * HOUR);
 	freezes(w, "root", "job", "9d");
 	advance(w, 3 * HOUR);
-	CHECK(got(w, opens(w, stopped, "job"), ERR_FROZEN));
+	CHECK(got(w, opens(w, stopped, "job@overdue=26h"), ERR_FROZEN));
 	declares(w, "job@overdue=30h", 0666);
 	return w;
 }

@@ -4,6 +4,7 @@
 #include "core/base/timer.h"
 #include "core/rules/import.h"
 #include "harness/deed.h"
+#include "harness/job_deed.h"
 
 #define ALICE ",\"owner\":\"alice\",\"uid\":1001"
 #define LEASE "\"event\":\"import\",\"ttl_ms\":10000" ALICE
@@ -54,6 +55,20 @@ static void tokens_only_jump_ahead(void)
 	CHECK_EQUAL(imports(w, "bob", "\"event\":\"token-jump\",\"next_token\":5000", 0),
 		ERR_PERMISSION);
 	CHECK_EQUAL(token_of(w, opens(w, "bob", "b")), 1001);
+	world_destroy(w);
+}
+
+static void a_lease_stays_a_run_or_a_visitor(void)
+{
+	struct world *w = world_jumped(world_create());
+
+	runs(w, "alice", "a+b@overdue=1h", SUCCESS);
+	imports(w, "root", LEASE ",\"name\":\"a\",\"token\":7", 3000);
+	imports(w, "root", LEASE ",\"name\":\"b\",\"token\":8,\"no_run_of\":\"b\"", 3000);
+	world_restart(w, true, true);
+	CHECK(got(w, removes(w, "alice", "a@exit=3"), OK));
+	CHECK(got(w, removes(w, "alice", "b@exit=3"), OK));
+	CHECK(in_trouble(w, "a") && !in_trouble(w, "b"));
 	world_destroy(w);
 }
 
@@ -313,6 +328,7 @@ int main(void)
 		{"take and outcomes need the third rules", take_and_outcomes_need_the_third_rules},
 		{"tokens only jump ahead", tokens_only_jump_ahead},
 		{"a lease keeps its user, token and end", a_lease_keeps_its_user_token_and_end},
+		{"a lease stays a run or a visitor", a_lease_stays_a_run_or_a_visitor},
 		{"a lease lasts its TTL at most", a_lease_lasts_its_ttl_at_most},
 		{"the same lease is only extended", the_same_lease_is_only_extended},
 		{"a token in use is replaced", a_token_in_use_is_replaced},

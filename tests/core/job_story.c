@@ -128,9 +128,9 @@ static void a_watch_finds_a_job_that_has_stopped(void)
 	advance(w, 1);
 	CHECK(shows(w, "job", TROUBLE));
 	CHECK(measures(w, "lokt_job_trouble{name=\"job\",uid=\"1001\"} 1\n"));
-	runs(w, "alice", "job", OUTCOME_NONE);
+	runs(w, "alice", "job@overdue=26h", OUTCOME_NONE);
 	CHECK(shows(w, "job", TROUBLE));
-	runs(w, "alice", "job", SUCCESS);
+	runs(w, "alice", "job@overdue=26h", SUCCESS);
 	CHECK(!shows(w, "job", TROUBLE) && shows(w, "job", "\"overdue_ms\":93600000"));
 	world_destroy(w);
 }
@@ -141,12 +141,12 @@ static void a_failure_is_trouble_until_a_success(void)
 
 	runs(w, "alice", "job@overdue=1h", FAILURE);
 	for (int i = 0; i < 20; i++)
-		runs(w, "alice", "job", OUTCOME_NONE);
+		runs(w, "alice", "job@overdue=1h", OUTCOME_NONE);
 	runs(w, "bob", "job", SUCCESS);
 	freezes(w, "root", "job", "1m");
 	CHECK(shows(w, "job", TROUBLE));
 	advance(w, 60000);
-	runs(w, "alice", "job", SUCCESS);
+	runs(w, "alice", "job@overdue=1h", SUCCESS);
 	CHECK(!shows(w, "job", TROUBLE));
 	world_destroy(w);
 }

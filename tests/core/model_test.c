@@ -170,7 +170,7 @@ static void live(uint64_t seed)
 			check_stages(w, model);
 		}
 	}
-	CHECK(model->evictions > 20 && log_has(w, "\"passed\""));
+	CHECK(model->evictions > 20 && log_has(w, "\"passed\"") && log_has(w, "\"no_run_of\""));
 	CHECK(log_has(w, "\"outcome\"") && log_has(w, "\"ack\"") && log_has(w, "\"guard\""));
 	world_destroy(w);
 	free(model);

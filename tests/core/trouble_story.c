@@ -43,7 +43,7 @@ static void another_time_ends_no_trouble(void)
 	CHECK(in_trouble(w, "job"));
 	runs(w, "alice", "job@overdue=9d", OUTCOME_NONE);
 	CHECK(in_trouble(w, "job"));
-	runs(w, "alice", "job", SUCCESS);
+	runs(w, "alice", "job@overdue=9d", SUCCESS);
 	advance(w, DAY);
 	CHECK(!in_trouble(w, "job"));
 	world_destroy(w);
@@ -62,7 +62,7 @@ static void a_success_in_the_future_is_overdue(void)
 	unfreezes(w, "root", "job@label=x");
 	runs(w, "alice", "job@overdue=9h", OUTCOME_NONE);
 	CHECK(in_trouble(w, "job"));
-	runs(w, "alice", "job", SUCCESS);
+	runs(w, "alice", "job@overdue=9h", SUCCESS);
 	CHECK(!in_trouble(w, "job"));
 	world_destroy(w);
 }
@@ -157,7 +157,7 @@ static void an_import_brings_a_failure(void)
 	CHECK(in_trouble(w, "job") && shows(w, "job", "\"runs\":\"\",\"failures\":2"));
 	acks(w, "alice", "job");
 	CHECK(imports(w, "failed_ts", -1, false) == OK && !in_trouble(w, "job"));
-	runs(w, "alice", "job", SUCCESS);
+	runs(w, "alice", "job@overdue=1h", SUCCESS);
 	CHECK(imports(w, "failed_ts", -1, false) == OK && !in_trouble(w, "job"));
 	CHECK(imports(w, "due_ts", -1, false) == OK && !in_trouble(w, "job"));
 	world_destroy(w);
@@ -202,7 +202,7 @@ static void an_imported_deadline_in_the_future_earns_no_time(void)
 	freezes(w, "root", "job", "2h");
 	advance(w, HOUR);
 	CHECK_EQUAL(imports(w, "due_ts", 5 * DAY, false), OK);
-	CHECK(got(w, opens(w, "alice", "job"), ERR_FROZEN));
+	CHECK(got(w, opens(w, "alice", "job@overdue=1h"), ERR_FROZEN));
 	unfreezes(w, "root", "job");
 	CHECK(in_trouble(w, "job"));
 	world_destroy(w);
@@ -237,7 +237,9 @@ static void a_run_on_a_rebooted_host_is_trouble(void)
 
 	takes(w, "alice", "run@owner=alice:grace-0123456789,overdue=1d", "1h");
 	takes(w, "alice", "plain@overdue=1d", "1h");
-	CHECK(!in_trouble(w, NULL));
+	runs(w, "alice", "visited@overdue=1d", SUCCESS);
+	takes(w, "alice", "visited@owner=alice:grace-0123456789", "1h");
+	CHECK(!in_trouble(w, NULL) && !shows_after_reboot(w, "visited", TROUBLE));
 	CHECK(shows_after_reboot(w, "run", "\"rebooted\":true"));
 	CHECK(shows_after_reboot(w, "run", TROUBLE));
 	CHECK(!shows_after_reboot(w, "plain", "\"rebooted\""));

@@ -146,6 +146,7 @@ bool model_reenter(struct model *model, struct asker *asker)
 			a->asked.mode != asker->asked.mode || a->asked.take != asker->asked.take)
 			continue;
 		a->asked.ttl_ms = asker->asked.ttl_ms;
+		a->job |= asker->job;
 		model_arm(model, a, model_after(model, true, a->asked.ttl_ms));
 		model_answer(model, asker->id, OK, 0);
 		model_remove(model, asker);

@@ -31,6 +31,7 @@ struct asker {
 	bool lease;    /* once it holds, `until` is on CLOCK_BOOTTIME, else on CLOCK_MONOTONIC */
 	bool ripe;     /* the time of its `retry` has passed */
 	bool spared;   /* its time is up, but it waits for the end of a dying hold */
+	bool job;      /* it asked with `overdue` or `every`, or such a request has re-entered it */
 	bool replaced; /* by a later one with `latest` */
 	unsigned slots[MODEL_NAMES]; /* a bit for each number that it has there */
 	unsigned names;              /* a bit for each */
@@ -119,6 +120,9 @@ void model_ran(struct model *model, const struct asker *asker, char run);
 void model_watch(struct model *model, const struct asker *asker);
 void model_command(struct model *model, const struct act *act, uint64_t id);
 void model_outcome(struct model *model, const struct act *act, uint64_t id);
+
+/* Returns a bit for each name at which the asker is a visitor. */
+unsigned model_no_run_of(struct model *model, const struct asker *asker);
 
 /* Forgets the dying hold of this request, if there is one. */
 void model_bury(struct model *model, uint64_t id);

@@ -50,6 +50,7 @@ static struct asker *asker_add(struct model *model, const struct act *act)
 		CHECK(spec_parse(act->spec, strlen(act->spec), &none, &asker->asked) == OK);
 	if (asker->lease && asker->asked.ttl_ms == TIME_NONE)
 		asker->asked.ttl_ms = ms_of(act->ttl);
+	asker->job = asker->asked.overdue_ms || asker->asked.every_ms;
 	if (!asker->asked.owner[0])
 		strncpy(asker->asked.owner, act->who, strcspn(act->who, "/"));
 	asker->gives_up = model_after(model, false, asker->asked.timeout_ms);
@@ -205,7 +206,7 @@ static void job_end(struct model *model, struct asker *asker, uint32_t outcome, 
 {
 	const bool failed = outcome == OUTCOME_NONE ? killed : outcome != OUTCOME_EXIT;
 
-	model->failed += failed;
+	model->failed += failed && model_no_run_of(model, asker) != asker->names;
 	if (failed)
 		model_ran(model, asker, 'f');
 	else

@@ -104,14 +104,29 @@ static void run_note(
 	model->memories[model->n_memories++] = newest;
 }
 
+unsigned model_no_run_of(struct model *model, const struct asker *asker)
+{
+	unsigned watched = 0;
+
+	for (int name = 0; name < MODEL_NAMES; name++) {
+		const struct memory *memory = memory_find(model, name, asker->who);
+
+		if (memory && memory->overdue_ms)
+			watched |= 1U << name;
+	}
+	return asker->job ? 0 : asker->names & watched;
+}
+
 void model_ran(struct model *model, const struct asker *asker, char run)
 {
+	const unsigned names = asker->names & ~model_no_run_of(model, asker);
+
 	if (asker->outcome > OUTCOME_EXIT) /* it has counted */
 		return;
 	if (asker->outcome && run == 'u')
 		run = 's';
 	for (int name = 0; name < MODEL_NAMES; name++) {
-		if (!(asker->names & 1U << name))
+		if (!(names & 1U << name))
 			continue;
 		struct memory *memory = memory_find(model, name, asker->who);
 
