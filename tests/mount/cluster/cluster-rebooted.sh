@@ -35,6 +35,8 @@ calm() {
 	code 0 jobs --trouble
 	code 0 jobs nightly
 	told running
+	code 0 status
+	refute "$1: status shows a lost run" grep lost said
 }
 
 boots=0
@@ -79,6 +81,12 @@ for host in a b; do
 	code 0 jobs --json nightly
 	same "$host: the JSON" '[true,"failed",null]' "$(jq -c '.jobs[0] | [.trouble, .state, .watch.acked]' said)"
 	check "$host: the metric" grep '^lokt_job_trouble{name="nightly".* 1$' "$M/metrics"
+	code 2 last nightly
+	told "@a: lost"
+	code 0 status
+	check "$host: the status table" grep '^nightly is held by .*so the run is lost' said
+	code 0 jobs --html
+	told '<title>2 failed'
 done
 code 2 guard nightly --try -- true
 told "its host has rebooted"

@@ -29,6 +29,22 @@ code_as "$bob" 0 guard backup --overdue-after 1h -- true
 same "a row for each watch" "backup (root) failed x never exit 1, N ago
 backup ($bob) ok . N ago due in N" "$(rows backup)"
 code_as "$ada" 2 jobs --trouble backup
+code_as "$bob" 2 last backup
+told "by root: exit 1; no known success"
+code 0 last backup --user "$bob"
+code 0 last backup --within 1h
+
+# ---- a watched job's success hides no later failure from last, and a declared watch takes anybody's success ----
+code 0 guard sync --overdue-after 1h -- true
+code_as "$ada" 1 guard sync -- false
+code 2 last sync
+code 1 guard sync --overdue-after 1h -- false
+code_as "$ada" 0 guard sync -- true
+code 0 jobs --ack sync
+code 2 last sync
+code 0 declare sync --everyone --overdue-after 1h
+code_as "$ada" 0 guard sync -- true
+code 0 last sync
 
 # ---- a name without a watch has one row ----
 code_as "$bob" 0 guard deploy -- true

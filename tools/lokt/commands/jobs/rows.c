@@ -133,7 +133,8 @@ bool job_row_owns(const struct job_row *row, const struct party *party)
 		party->uid == json_int(row->record, "uid", 0);
 }
 
-/* Stores the status of the row's lock. A lost run will never report an outcome, so the job is no longer ok. */
+/* Stores the status of the row's lock. A lost run is a failure, although the job's record has it only once the lock
+ * is free. */
 static void row_lock_set(struct job_row *row, const cJSON *lock)
 {
 	row->lock = lock_of(lock);
@@ -143,8 +144,8 @@ static void row_lock_set(struct job_row *row, const cJSON *lock)
 		if (party.run_lost && job_row_owns(row, &party))
 			row->lost = holder;
 	}
-	if (row->lost && row->health != HEALTH_OVERDUE && row->health != HEALTH_FAILED)
-		row->health = HEALTH_UNTOLD;
+	if (row->lost && row->health != HEALTH_OVERDUE)
+		row->health = HEALTH_FAILED;
 }
 
 /* Stores the status `lock` in each row with that lock's name, or adds a row if there is none. Only the first `sorted`

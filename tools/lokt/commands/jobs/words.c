@@ -57,7 +57,7 @@ static const char *now_text(const struct job_row *row)
 {
 	const char *past = "";
 
-	if (row->health == HEALTH_FAILED)
+	if (row->health == HEALTH_FAILED && json_int(row->record, "failures", 0) > 0)
 		past = clauses(failure_text(row), str_if(!row->watch, "not watched"));
 	else if (row->health == HEALTH_UNTOLD && row->watch && json_true(row->record, "untold"))
 		past = untold_clause(row);

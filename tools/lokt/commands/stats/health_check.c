@@ -29,6 +29,7 @@ void health_check_add(
 	struct health_check *check, const struct run *run, const struct coverage *coverage)
 {
 	check->running += run->state == RUN_HELD;
+	check->abandoned += run_is_abandoned(run);
 	if (run->state == RUN_HELD && run->held_ms > check->held_ms)
 		check->held_ms = run->held_ms;
 	/* The run was counted when it failed. This later line only adds how its hold ended. */
@@ -167,6 +168,19 @@ void health_check_add_summary(struct health_check *check, const struct job_summa
 		check->verdict = &gap;
 }
 
+void health_check_add_watch(struct health_check *check, const struct job_summary *summary)
+{
+	const struct verdict *own = run_judge(&summary->last);
+
+	if (!summary->last.token || own == &ok || own == check->verdict ||
+		check->verdict == &failed)
+		return;
+	check->last = check->success = (struct run){0};
+	check->success_ms = 0;
+	job_summary_merge(check, summary);
+	check->verdict = own;
+}
+
 static void age_spell(struct text *text, const char *title, int64_t ended_ms, int64_t now_ms)
 {
 	char ago[CELL_TEXT];
@@ -180,7 +194,10 @@ static void run_spell(struct text *text, const char *title, const struct run *ru
 	char base[sizeof(run->owner)];
 
 	snprintf(base, sizeof(base), "%.*s", (int)label_base_len(run->owner), run->owner);
-	age_spell(text, title, run_end_ms(run), now_ms);
+	if (run_is_abandoned(run))
+		age_spell(text, "last run began", run->at_ms, now_ms);
+	else
+		age_spell(text, title, run_end_ms(run), now_ms);
 	text_put(text, " by ");
 	text_put(text, label_who(base, run->uid).text);
 	text_put(text, *run->host ? "@" : "");
@@ -205,8 +222,8 @@ void health_check_spell(
 			age_spell(text, "last success", one->success_ms, now_ms);
 		else if (run_result(&one->last) != RUN_SUCCEEDED)
 			run_spell(text, "last success", &one->success, now_ms);
-		if (one->running)
-			text_printf(text, "; %" PRIu64 " running", one->running);
+		if (one->running > one->abandoned)
+			text_printf(text, "; %" PRIu64 " running", one->running - one->abandoned);
 		text_put(text, "\n");
 	}
 }

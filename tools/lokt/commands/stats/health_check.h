@@ -21,9 +21,10 @@ struct health_check {
 	 * jobs.json may have only the time of that run. */
 	int64_t success_ms;
 	uint64_t gaps; /* how many gaps the audit log has before the end of the job's last run */
-	int64_t untold_ms; /* when a run last ended without reporting an exit code, or 0 */
-	uint64_t running;  /* the number of the lock's current holders */
-	int64_t held_ms;   /* how long the oldest current holder has held the lock, or 0 */
+	int64_t untold_ms;  /* when a run last ended without reporting an exit code, or 0 */
+	uint64_t running;   /* the number of the lock's current holders */
+	uint64_t abandoned; /* how many of them are lost runs */
+	int64_t held_ms;    /* how long the oldest current holder has held the lock, or 0 */
 	const struct verdict *verdict; /* whether the job is healthy; set by health_check_judge() */
 };
 
@@ -50,6 +51,10 @@ bool health_check_is_open(const struct health_check *check);
  * log gave no verdict, as health_check_is_open() reports. */
 void health_check_add_summary(struct health_check *check, const struct job_summary *summary,
 	const struct stats_query *query, int64_t within_ms);
+
+/* Makes the last run of one user's watched job (`summary`) decide the verdict, if it ended worse than the last run under
+ * the name. Otherwise another user's later success would hide it. `check` must have a verdict on a last run. */
+void health_check_add_watch(struct health_check *check, const struct job_summary *summary);
 
 /* Appends the verdicts of `count` jobs to `text`, as one readable line for each job. */
 void health_check_spell(

@@ -7,6 +7,7 @@
 #include "base/moment.h"
 #include "client/freeze.h"
 #include "client/cluster.h"
+#include "client/view.h"
 
 static int64_t duration_of(const cJSON *item, const char *key)
 {
@@ -45,6 +46,7 @@ static void lock_visit(const cJSON *lock, int64_t now_ms, present_visit *see, vo
 
 	json_each(item, lock, "holders") {
 		run_fill(&run, RUN_HELD, item);
+		run.lost = party_of(item).run_lost;
 		run.held_ms = duration_of(item, "age_ms");
 		run.at_ms = time_of(item, "acquired_ts", now_ms);
 		see(json_text(lock, "name"), &run, data);

@@ -33,9 +33,11 @@ enum run_result run_result(const struct run *run)
 
 bool run_counts(const struct run *run)
 {
-	if (run->state == RUN_OUTCOME)
+	if (run->returned || run->counted)
+		return false;
+	if (run->state == RUN_OUTCOME || run->state == RUN_HELD)
 		return run_result(run) == RUN_FAILED;
-	return run->state < RUN_ENDS && !run->returned && !run->counted;
+	return run->state < RUN_ENDS;
 }
 
 int64_t run_end_ms(const struct run *run)
@@ -53,11 +55,18 @@ bool run_is_open(const struct run *run)
 	return run->state == RUN_HELD || run->state == RUN_WAITING || run->state == RUN_FROZEN;
 }
 
+bool run_is_abandoned(const struct run *run)
+{
+	return run->state == RUN_HELD && run->lost;
+}
+
 void run_outcome(char out[RUN_WORD], const struct run *run)
 {
 	const char *word = run_state_word(run->state);
 
-	if (strcmp(run->reason, "gone") == 0)
+	if (run_is_abandoned(run))
+		word = "lost";
+	else if (strcmp(run->reason, "gone") == 0)
 		word = "host gone";
 	else if (strcmp(run->reason, "exited") == 0 || strcmp(run->reason, "reboot") == 0)
 		word = run->reason;

@@ -51,7 +51,7 @@ struct run {
 	bool shared, group;
 	bool lease; /* true if the hold is a lease; the log says so only at the grant */
 	/* True if the job lost its lock before it reported an exit code: the hold was broken, it expired, or its host
-	 * went down. */
+	 * went down. In the state RUN_HELD, the run's host has rebooted, and only its lease is left. */
 	bool lost;
 	bool counted; /* true if an earlier log line has already reported this run's failure */
 	/* True if the job's command may have ended before its hold did. Either the audit log shows that, or the log no
@@ -78,7 +78,7 @@ const char *run_state_word(enum run_state state);
 enum run_result run_result(const struct run *run);
 
 /* Returns true if `run` is the event by which a job's run is counted as a success or a failure. Each run has one such
- * event. That is the end of its hold, unless the job reported a failure earlier. */
+ * event. That is the end of its hold, unless it is known earlier that the run has failed. */
 bool run_counts(const struct run *run);
 
 /* Returns when a hold ended, in ms since 1970. In the state RUN_OUTCOME, returns when the job's command ended. */
@@ -89,6 +89,9 @@ bool run_is_freeze(const struct run *run);
 
 /* Returns true if `run` is a hold, a wait or a freeze that is still in progress according to status.json. */
 bool run_is_open(const struct run *run);
+
+/* Returns true if `run` is lost, but still has the lock. Nobody knows when its job ended. */
+bool run_is_abandoned(const struct run *run);
 
 /* Writes the result of a hold to `out`, in at most nine characters, such as "exit 7", "signal 15", "expired" or "held". */
 void run_outcome(char out[RUN_WORD], const struct run *run);

@@ -58,6 +58,7 @@ static bool figures_add(struct figures *figures, const struct run *run)
 		return true;
 	}
 	figures->failed += run_counts(run) && run_result(run) == RUN_FAILED;
+	figures->lost += run_counts(run) && run->lost;
 	if (run->state == RUN_OUTCOME)
 		return true;
 	if (run->state <= RUN_HELD)
@@ -78,7 +79,6 @@ static bool figures_add(struct figures *figures, const struct run *run)
 			histogram_add(&figures->wait, (uint64_t)run->waited_ms);
 	default:
 		figures->ended[run->state]++;
-		figures->lost += run->lost;
 		return run->held_ms < 0 || histogram_add(&figures->hold, (uint64_t)run->held_ms);
 	}
 }

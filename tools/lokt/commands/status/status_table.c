@@ -135,8 +135,8 @@ static void holder_cells(struct table *table, const cJSON *item, const char *nam
 		table_cell(table, LOCK_COMMAND, job_command(command, item), NULL);
 }
 
-/* Fills the STATE cell. On a terminal, a free lock in a cooldown shows "cooldown", and a pool shows its used slots,
- * such as "2 of 4". */
+/* Fills the STATE cell. On a terminal, a free lock in a cooldown shows "cooldown", a pool shows its used slots, such
+ * as "2 of 4", and a lock that only a lost run holds shows "lost". */
 static void cell_state(struct table *table, const struct lock_view *lock)
 {
 	const char *state = lock->state;
@@ -145,6 +145,8 @@ static void cell_state(struct table *table, const struct lock_view *lock)
 		state = "cooldown";
 	else if (is_shown(table) && lock->holder.slots > 1)
 		state = str("%" PRId64 " of %" PRId64, lock->used, lock->holder.slots);
+	else if (is_shown(table) && lock->holders == 1 && lock->holder.run_lost)
+		state = "lost";
 	table_cell(table, LOCK_STATE, state, status_style(lock->state));
 }
 
@@ -199,6 +201,14 @@ static void notes_print(const struct lock_view *lock)
 		status_cooldown_print(lock);
 }
 
+/* Prints a line for each holder whose run is lost, since its row looks like that of any other lease. */
+static void lost_runs_print(const struct lock_view *lock)
+{
+	json_each(holder, lock->json, "holders")
+		if (party_of(holder).run_lost)
+			prose("%s is %s\n", lock->name, holder_text(holder));
+}
+
 void status_table_print(const cJSON *status)
 {
 	const void *mark = str_mark();
@@ -215,6 +225,7 @@ void status_table_print(const cJSON *status)
 			notes_print(&lock);
 		else
 			status_cooldown_print(&lock);
+		lost_runs_print(&lock);
 		lock_rows(&table, &lock, json_object(status, "cluster"));
 		str_release(mark);
 	}

@@ -112,6 +112,8 @@ static const char *process_state_text(const struct party *person)
 {
 	const char *status = json_text(person->json, "pid_status");
 
+	if (person->run_lost)
+		return "lost";
 	if (person->inherited)
 		return "inherited";
 	if (host_is_remote(person->json))

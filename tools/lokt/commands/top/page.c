@@ -76,7 +76,7 @@ static void name_attrs(attr_t attrs[GRID_COLUMNS], const struct row *row)
 		attrs[NAMES_STATE] = attrs[NAMES_THAW] = screen_tint(TINT_FROZEN);
 	if (row->lock.waiters > 0)
 		attrs[NAMES_WAIT] = attrs[NAMES_LONGEST] = screen_tint(TINT_WAIT);
-	if (row->removed)
+	if (row->removed || row->lock.holder.run_lost)
 		attrs[NAMES_STATE] = screen_tint(TINT_BAD);
 	if (dead)
 		attrs[NAMES_PID] = screen_tint(TINT_BAD);

@@ -149,7 +149,7 @@ const char *row_state(const struct row *row)
 	if (holder->shared)
 		return str("shared %s%d", MB_CUR_MAX > 1 ? "×" : "x", lock->holders);
 	if (holder->lease)
-		return "lease";
+		return holder->run_lost ? "lost" : "lease";
 	return list(holder->json, "names") ? "group" : "held";
 }
 

@@ -213,6 +213,16 @@ static void end_see(struct sorter *sorter, struct lane *lane, const struct run *
 	}
 }
 
+/* Marks a current holder as running, or as failed if its run is lost. */
+static void holder_see(const struct lanes *lanes, struct lane *lane, const struct run *run)
+{
+	const enum mark mark = run_is_abandoned(run) ? MARK_FAILED : MARK_HELD;
+
+	runner_set(&lane->holder, run);
+	lane_paint(lanes, lane, mark, run->at_ms, lanes->to_ms);
+	lane->counts[mark] += mark == MARK_HELD || run_counts(run);
+}
+
 static void lane_see(struct sorter *sorter, struct lane *lane, const struct run *run)
 {
 	const struct lanes *lanes = sorter->lanes;
@@ -230,11 +240,7 @@ static void lane_see(struct sorter *sorter, struct lane *lane, const struct run 
 			lane->counts[MARK_FAILED] +=
 				lane_paint(lanes, lane, MARK_FAILED, run->at_ms, run_end_ms(run));
 		break;
-	case RUN_HELD:
-		lane->counts[MARK_HELD] +=
-			lane_paint(lanes, lane, MARK_HELD, run->at_ms, lanes->to_ms);
-		runner_set(&lane->holder, run);
-		break;
+	case RUN_HELD: holder_see(lanes, lane, run); break;
 	case RUN_WAITING: wait_see(lanes, lane, run, &lane->holder); break;
 	case RUN_REFUSED: refusal_see(lanes, lane, run); break;
 	default: assert(run->state < RUN_ENDS); end_see(sorter, lane, run);
