@@ -115,10 +115,15 @@ static void file_read(struct saved_stderr *saved, const struct failure *failure)
 	saved->sink = lines_read(saved->lines, failure->tail, failure->duty->request->names);
 }
 
-static bool is_watched(const struct mount *mount, const char *name, int64_t uid)
+/* Returns true if the command is a run of the watched job `name`. One that only uses the job's lock must not replace the
+ * lines of the job's failure. */
+static bool is_watched(const struct duty *duty, const char *name, int64_t uid)
 {
-	cJSON *records = records_read(mount, name);
-	const bool watched = json_object(records_find(records, name, uid), "watch") != NULL;
+	cJSON *records = records_read(duty->mount, name);
+	const cJSON *record = records_find(records, name, uid);
+	const bool watched = json_object(record, "watch") &&
+		(duty->request->overdue_ms || duty->request->every_ms ||
+			record_counts_every_hold(duty->mount, record));
 
 	cJSON_Delete(records);
 	return watched;
@@ -146,7 +151,7 @@ static char *failure_keep(const void *data)
 	inheritance_drop(); /* a stuck child must not keep the pipes of guard's caller open */
 	caller_find(&caller, duty->mount, "-"); /* any label avoids a look-up of the user name */
 	for (const char *names = duty->request->names; names_next(&names, name);) {
-		if (!is_watched(duty->mount, name, caller.uid))
+		if (!is_watched(duty, name, caller.uid))
 			continue;
 		if (unread)
 			file_read(&saved, failure);

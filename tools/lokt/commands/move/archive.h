@@ -44,6 +44,8 @@ struct term {
 	/* True for a freeze on a prefix that exempts the locks which are declared for other teams. */
 	bool spares;
 	char owner[OWNER_MAX + 1], reason[REASON_MAX + 1];
+	/* For a lease: the names at which it only uses the lock of a watched job, joined by '+'. */
+	char no_run_of[SPEC_MAX + 1];
 	uint32_t uid;
 	bool shared;
 	/* For a lease: `slots` is the size of its pool, and `take` is how many slots the lease has. 0 means the same as

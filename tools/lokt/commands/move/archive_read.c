@@ -38,6 +38,10 @@ static void lease_read(struct item *item, struct term *term)
 	term->since_ms = item_time(item, "acquired_ts");
 	term->shared = json_is(item->json, "mode", "shared");
 	item_require(item, "mode", term->shared || json_is(item->json, "mode", "exclusive"));
+	if (item_member(item, "no_run_of")) {
+		item_bytes(item, "no_run_of", term->no_run_of, sizeof(term->no_run_of));
+		item_require(item, "no_run_of", names_ok(term->no_run_of));
+	}
 	if (!item_member(item, "slots") && !item_member(item, "take"))
 		return;
 	term->slots = (uint32_t)item_number(item, "slots", 2, UINT32_MAX);

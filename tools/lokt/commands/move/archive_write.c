@@ -43,6 +43,8 @@ void term_write_grant(const struct term *term, struct text *text)
 	if (term->kind != TERM_LEASE)
 		return;
 	text_key_string(text, "mode", term->shared ? "shared" : "exclusive");
+	if (*term->no_run_of)
+		text_key_string(text, "no_run_of", term->no_run_of);
 	if (term->slots < 2)
 		return;
 	text_key_u64(text, "slots", term->slots);

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/duration.h"
 #include "base/str.h"
 #include "client/freeze.h"
 #include "base/json.h"
@@ -261,7 +262,7 @@ static const char *pass_find(const struct reasons *reasons, const struct lock_vi
 	return lock->freeze.label;
 }
 
-/* Returns a warning if the caller's run would count for a watch, since any command that succeeds would then hide a failure. */
+/* Says whether a command under the lock would be a run of a watched job, since its success would then end a failure. */
 static const char *watch_clause(const struct reasons *reasons)
 {
 	const cJSON *job = reasons->job;
@@ -269,6 +270,8 @@ static const char *watch_clause(const struct reasons *reasons)
 
 	if (!json_object(job, "watch"))
 		return "";
+	if (!reasons->counts)
+		return "; is no run of the watched job";
 	json_each(holder, reasons->status, "holders")
 		lost |= json_true(holder, "rebooted");
 	if (json_true(job, "trouble") && !lost)
@@ -286,6 +289,20 @@ static void guard_advise(
 		"lokt guard %s%s -- COMMAND", reasons->name, flags);
 }
 
+/* Offers to repeat the caller's job if it has failed or is overdue, and its lock is free. The command names the watch's own
+ * time, because it would be no run of the job without that, and another time would change the watch. */
+static void repeat_advise(struct advice *advice, const struct reasons *reasons)
+{
+	const cJSON *watch = json_object(reasons->job, "watch");
+
+	if (watch && !reasons->counts &&
+		(json_true(reasons->job, "trouble") || json_object(watch, "acked")))
+		advice_add(advice,
+			"repeats the job, and a success ends its trouble; add the job's other locks and flags",
+			"lokt guard %s --overdue-after %s -- COMMAND", reasons->name,
+			duration_argument(json_int(watch, "overdue_ms", 0)));
+}
+
 static void take_advise(
 	struct advice *advice, const struct reasons *reasons, const struct lock_view *lock)
 {
@@ -294,6 +311,8 @@ static void take_advise(
 	const char *pass = pass_find(reasons, lock);
 	const bool open = holder->json && !lock->freeze.json && lock->ahead == 0;
 
+	if (!holder->json && !lock->freeze.json)
+		repeat_advise(advice, reasons);
 	if (open && holder->shared)
 		guard_advise(advice, reasons, "shares it with its holders at once", " --shared");
 	if (open && holder->slots > lock->used)

@@ -22,6 +22,7 @@ struct reasons {
 	struct caller caller;    /* under the label of its environment */
 	enum role role;          /* the caller's, for this name */
 	const cJSON *job;        /* the record that the caller's run would count for, or NULL */
+	bool counts;             /* `job` is watched, and takes any hold for a run */
 	bool trouble; /* the caller has printed a job's trouble, so "is free" would mislead */
 	int64_t node; /* the number of the file in the log; 0: not known */
 	char awaited[NAME_MAX_LEN + 1]; /* a lock that a holder's job waits for, or "" */
