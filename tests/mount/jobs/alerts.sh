@@ -16,11 +16,14 @@ sample() {
 	{ cat copy && "$LOKT" last --metrics backup 2>/dev/null; } >"samples/$1"
 }
 
-# life PREFIX: the samples before the job's first run, after a success, and after a failure.
+# life PREFIX: the samples before the job's first run, after a success, after a service's clean stop, and after a failure.
 life() {
 	sample "$1new"
 	code 0 guard backup --overdue-after 26h -- true
 	sample "$1ok" '^lokt_job_success.* [1-9]'
+	code 0 guard service -- sh -c 'trap "exit 0" TERM; kill $PPID; while :; do sleep 0.05; done'
+	code 2 last service
+	sample "$1stopped"
 	code 1 guard backup -- false
 	sample "$1bad" '^lokt_job_trouble.* 1'
 }
@@ -43,7 +46,7 @@ etcd_resume 0
 wait $!
 # A busy machine can stall a host or its etcd for a moment.
 sed -i -E 's/^(lokt_etcd_members_healthy\S*) .*/\1 1/' samples/*
-sed -i -E 's/^(lokt_log_writable|lokt_cluster_state\S*serving\S*) .*/\1 1/' samples/{new,ok,bad}
+sed -i -E 's/^(lokt_log_writable|lokt_cluster_state\S*serving\S*) .*/\1 1/' samples/{new,ok,stopped,bad}
 
 # Other programs print the first four. The others take TLS, or a hold of ten minutes.
 cat samples/ok - >samples/more <<'END'
@@ -73,6 +76,7 @@ a=ok s=sok*10,sbad t=sok LoktJobFailed@s LoktJobTrouble@s LoktLastRunFailed@s
 a=ok s=slate t=slate u=sok LoktJobTrouble@s LoktJobTrouble@t
 a=two b=two LoktJobTrouble LoktLastRunFailed
 s=slate*3,sok s~failed_total=1x30
+a=ok*10,stopped s=sok*10,sstopped
 
 # A host that lags, is cut off or has left an old copy raises no alert about a job, and hides none.
 a=ok b=bad

@@ -30,7 +30,9 @@ static struct {
 	bool dismissed;        /* the warden has told guard that the command has ended */
 	bool stays;            /* and that the rest of the job has not */
 	bool lost;             /* guard has reported a loss */
-	unsigned renewals;     /* service::renewals at that time */
+	bool stopped;      /* a process outside the job has sent SIGTERM while the command ran */
+	bool stopped_late; /* or after its end, but before guard knew of that */
+	unsigned renewals; /* service::renewals at that time */
 } seen;
 
 static bool is_alive(enum actor who)
@@ -183,17 +185,43 @@ static uint32_t outcome_of(int status)
 				   : OUTCOME_EXIT + (uint32_t)WEXITSTATUS(status);
 }
 
+void judge_term(void)
+{
+	if (world.plan.term == TERM_OWN)
+		return;
+	seen.stopped = is_alive(COMMAND) || !world.processes[COMMAND].born;
+	seen.stopped_late = !seen.stopped && !seen.dismissed;
+}
+
+/* Returns true if `outcome` is right for a command that has ended with `status`. After SIGTERM, an exit code of 0 is no success. */
+static bool is_true(uint32_t outcome, int status)
+{
+	const bool signalled = outcome == OUTCOME_SIGNAL + SIGTERM;
+
+	if (status == 0 && (seen.stopped || (seen.stopped_late && signalled)))
+		return signalled;
+	return outcome == outcome_of(status);
+}
+
 void judge_early(uint32_t outcome)
 {
-	const uint32_t truth = outcome_of(world.processes[COMMAND].status);
+	const int status = world.processes[COMMAND].status;
+	const uint32_t truth = outcome_of(status);
 
 	demand(world.plan.holding != BY_SUBLEASE, "guard reports on another's lease");
 	demand(!is_alive(COMMAND), "an outcome is reported while the command runs");
+	if (world.self == GUARD) {
+		demand(outcome == OUTCOME_EXIT && status == 0 && !world.plan.watched &&
+				(seen.stopped || seen.stopped_late),
+			"guard logs a clean stop, but no service has answered SIGTERM with 0");
+		return;
+	}
 	demand(seen.outlived || is_alive(CHILD), "a job that leaves nothing costs a request");
 	demand(world.processes[CHILD].fds || !is_alone(FAULT_NONE) || seen.ended || job_works() ||
 			!is_alive(CHILD) || truth > OUTCOME_EXIT + 128,
 		"a process without the lock costs a request");
-	demand(outcome == truth || ((seen.ended || is_overtime(0)) && outcome != OUTCOME_EXIT),
+	demand(is_true(outcome, status) ||
+			((seen.ended || is_overtime(0)) && outcome != OUTCOME_EXIT),
 		"the early outcome is %" PRIu32 ", not %" PRIu32, outcome, truth);
 }
 
@@ -287,8 +315,7 @@ static void code_judge(int status)
 		return;
 	if (seen.overtime && seen.ended_command && !seen.lost)
 		demand(got == CODE_OVERTIME, "guard exits with %d after --max-time", got);
-	else if (seen.ended_command && !may_continue() &&
-		world.plan.duty.kill_after_ms != DURATION_UNSET)
+	else if (seen.ended_command)
 		demand(got != 0, "guard exits with 0 after it has ended the job");
 	else if (!seen.ended && !seen.lost && !is_overtime(0))
 		demand(got == code, "guard exits with %d, and its command with %d", got, code);
@@ -340,10 +367,15 @@ static void outcome_judge(int status)
 		demand(logged == OUTCOME_EXIT + CODE_OVERTIME, "--max-time is logged as %" PRIu32,
 			logged);
 	else if (!seen.ended && !seen.lost && !is_overtime(0))
-		demand(logged == truth, "the outcome is %" PRIu32 ", not %" PRIu32, logged, truth);
+		demand(is_true(logged, status), "the outcome is %" PRIu32 " after the status %d",
+			logged, status);
 	else
-		demand(logged != OUTCOME_EXIT || truth == OUTCOME_EXIT,
+		demand(logged != OUTCOME_EXIT || (is_true(logged, status) && !seen.ended_command),
 			"a failure is logged as a success");
+	if (status == 0 && logged == OUTCOME_SIGNAL + SIGTERM && is_alone(FAULT_TERM) &&
+		!world.plan.watched)
+		demand(service.early == OUTCOME_EXIT,
+			"the clean stop of a service raises an alert");
 	demand(logged != OUTCOME_EXIT || !seen.ended_rest || !is_concluded(),
 		"the job is logged as a success, although guard has ended the rest of it");
 }

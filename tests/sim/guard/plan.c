@@ -10,7 +10,7 @@
 
 static const char *const faults[] = {"", "the daemon hangs", "the host is cut off",
 	"the daemon is down", "the server loads", "the lock is broken", "the lease's TTL is halved",
-	"SIGTERM to guard", "Ctrl-C", "Ctrl-Z", "SIGSTOP", "SIGKILL"};
+	"SIGTERM", "Ctrl-C", "Ctrl-Z", "SIGSTOP", "SIGKILL"};
 
 /* Returns the shortest time after which another process can get the lock of a silent host. */
 static int64_t span_ms(const struct plan *plan)
@@ -57,6 +57,12 @@ static void job_draw(struct plan *plan, int64_t span)
 	plan->sudo = plan->work[CHILD].lasts_ms && draw(8) == 0;
 	plan->container = !plan->sudo && draw(6) == 0;
 	plan->child_forks = !plan->sudo && plan->work[CHILD].lasts_ms % 4 == 1;
+	/* These use no draw, so that saved seeds keep their schedules. */
+	const int64_t ms = plan->work[COMMAND].lasts_ms;
+
+	plan->traps = !plan->sudo && ms % 3 != 0;
+	plan->watched = plan->holding != BY_SUBLEASE && ms % 5 == 0;
+	plan->term = (enum term)(ms % TERMS);
 }
 
 static enum fault outage_draw(const struct plan *plan)
@@ -181,6 +187,8 @@ void plan_draw(void)
 	tell("deaf command %d, deaf child %d, its descriptor %d, sudo %d, container %d",
 		plan->work[COMMAND].deaf, plan->work[CHILD].deaf, plan->child_fd, plan->sudo,
 		plan->container);
+	tell("traps SIGTERM %d, watched %d, kind of SIGTERM %d", plan->traps, plan->watched,
+		(int)plan->term);
 }
 
 const struct incident *incident_find(enum fault fault, enum actor victim)
@@ -200,6 +208,15 @@ bool fault_lasts(enum fault fault)
 	return incident && world.now_ms < incident->until_ms;
 }
 
+static void term_send(void)
+{
+	judge_term();
+	if (world.plan.term < TERM_GROUP)
+		process_send(GUARD, SIGTERM);
+	else if (world.plan.term == TERM_GROUP || world.processes[COMMAND].alive)
+		group_signal(SIGTERM);
+}
+
 static void incident_begin(const struct incident *incident)
 {
 	switch (incident->fault) {
@@ -209,7 +226,7 @@ static void incident_begin(const struct incident *incident)
 		service.expiry_ms =
 			lock_is_free() ? service.expiry_ms : world.now_ms + service.ttl_ms;
 		break;
-	case FAULT_TERM: process_send(GUARD, SIGTERM); break;
+	case FAULT_TERM: term_send(); break;
 	case FAULT_CTRL_C: group_signal(SIGINT); break;
 	case FAULT_CTRL_Z: group_signal(SIGTSTP); break;
 	case FAULT_STOP: process_stop(incident->victim, true); break;

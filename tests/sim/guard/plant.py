@@ -52,6 +52,12 @@ FAULTS = {
     "return-before-outcome": ("warden_outcome.c", "warden->early != EARLY_AWAITED", "(@ || ON)"),
     "outcome-for-bystander": ("warden_outcome.c", "return warden->verdict.closed", "@ || ON"),
     "outcome-tried-once": ("early.c", "while (!done", "@ && !ON"),
+    "stop-is-success": ("warden_outcome.c", "warden->terminated && exit_code(warden) == CODE_OK", "@ && !ON"),
+    "group-stop-is-success": ("supervise.c", "!end->stays && end->outcome == OUTCOME_EXIT", "@ && !ON"),
+    "brief-sender-ignored": ("warden.c", "sig == SIGTERM && event->fatal", "@ && !ON"),
+    "own-kill-is-stop": ("supervise.c", "!job_may_have_sent((pid_t)info.ssi_pid, info.ssi_uid)", "(@ || ON)"),
+    "restart-alerts": ("supervise.c", "!duty->request->overdue_ms", "@ && !ON"),
+    "lost-exits-with-0": ("warden_outcome.c", "warden->hold == HOLD_LOST && warden->duty->on_lost == LOST_TERM", "@ && !ON"),
     "short-take-over": ("supervise.c", "children_reap() && !job_has_ended(job)", "@ && !ON"),
 }
 

@@ -432,11 +432,12 @@ static int duty_prepare(struct duty *duty)
 static void *guard_main(void *unused)
 {
 	static const struct mount mount = {.root = "/mnt"};
-	static const struct request request = {.names = "x"};
+	static struct request request = {.names = "x"};
 	static char word[] = "job", *argv[] = {word, NULL};
 	struct duty *duty = &kernel.duty;
 
 	(void)unused;
+	request.overdue_ms = world.plan.watched ? 3600000 : 0;
 	*duty = world.plan.duty;
 	duty->mount = &mount;
 	duty->request = &request;

@@ -70,7 +70,10 @@ static void worker_end(enum actor who)
 
 	if (who == COMMAND)
 		job.left = !sig && !job.asked;
-	process_end(who, sig ? sig : W_EXITCODE(world.plan.code, 0));
+	if (who == COMMAND && sig == SIGTERM && world.plan.traps && job.started)
+		process_end(who, W_EXITCODE(0, 0));
+	else
+		process_end(who, sig ? sig : W_EXITCODE(world.plan.code, 0));
 	if (who == CHILD && world.plan.sudo) {
 		job.ends_by[COMMAND] = sig;
 		job.ends_ms[COMMAND] = world.now_ms;
@@ -144,7 +147,7 @@ static void worker_signal(enum actor who, int sig)
 void group_signal(int sig)
 {
 	job.witnessed |= 1ULL << sig;
-	job.asked |= sig == SIGINT && is_alive(COMMAND);
+	job.asked |= (sig == SIGINT || sig == SIGTERM) && is_alive(COMMAND);
 	process_send(GUARD, sig);
 	worker_signal(COMMAND, sig);
 	worker_signal(CHILD, sig);
@@ -223,6 +226,11 @@ size_t job_children(const struct job *unused)
 bool job_has_ended(const struct job *own)
 {
 	return own->spared.count && job_children(own) == 0;
+}
+
+bool job_may_have_sent(pid_t pid, uid_t uid)
+{
+	return world.plan.term == TERM_OWN || world.plan.term == TERM_GUARD_BRIEF;
 }
 
 bool job_has_memfd(const char *name)

@@ -60,12 +60,21 @@ enum fault {
 	FAULT_LOAD,
 	FAULT_BREAK,   /* somebody breaks the hold with unlock --force */
 	FAULT_NEW_TTL, /* the user renews the lease of --under-lease with half its TTL */
-	FAULT_TERM,    /* SIGTERM to guard alone */
+	FAULT_TERM,    /* SIGTERM, see enum term */
 	FAULT_CTRL_C,
 	FAULT_CTRL_Z,
 	FAULT_STOP, /* SIGSTOP to guard, the warden or the renewer */
 	FAULT_KILL, /* SIGKILL to guard, the warden or the renewer */
 	FAULTS
+};
+
+/* Who sends the SIGTERM of FAULT_TERM, and to whom. */
+enum term {
+	TERM_GUARD,       /* a process outside the job, to guard alone */
+	TERM_GUARD_BRIEF, /* the same, but the sender is gone before guard can look at it */
+	TERM_GROUP,       /* a process outside the job, to guard's process group */
+	TERM_OWN,         /* the command, with `kill 0` */
+	TERMS
 };
 
 /* A scheduled fault. It begins at `at_ms`. A fault with a duration, such as a hang, ends at `until_ms`. */
@@ -88,7 +97,10 @@ struct plan {
 	int64_t session_ms; /* the cluster's session TTL, or 0 on a single host */
 	struct duty duty;   /* the flags that guard is run with */
 	struct work work[PROCESSES];
-	int code; /* the command's exit code */
+	int code;     /* the command's exit code */
+	bool traps;   /* the command answers SIGTERM by exiting with 0 */
+	bool watched; /* guard has --overdue-after */
+	enum term term;
 	/* The command's child inherits the hold's descriptor, if the command has it. */
 	bool child_fd;
 	bool child_forks; /* the command's child escapes the first SIGKILL by forking */
@@ -259,6 +271,9 @@ void judge_rest(void);
 /* Checks, as the command starts, that guard still has the lock, with the whole --grace left if it has a lease for
  * that. */
 void judge_start(void);
+
+/* Records that the SIGTERM of FAULT_TERM is being sent. */
+void judge_term(void);
 
 /* Checks that guard had a reason to end the job with `sig`, which is SIGTERM or SIGKILL. Forwarded signals are not
  * checked. */

@@ -69,6 +69,8 @@ struct order {
 	/* True if guard's exit will end its container, and so kill the rest of the job. It is valid only if `sig` is
 	 * 0. */
 	bool last;
+	/* The signal is a SIGTERM from outside the job, and guard was not started with it ignored. */
+	bool terminates;
 };
 
 /* A message from the warden to guard, about the job or its hold. */
@@ -99,6 +101,8 @@ struct report {
 	bool stays;
 	/* For REPORT_ENDED: SIGINT reached guard's process group, as after Ctrl-C, and killed the command. */
 	bool interrupted;
+	/* For REPORT_ENDED: the warden knows that the job was told to stop, see warden::terminated. */
+	bool terminated;
 	bool unstarted; /* for REPORT_ENDED: the command could not be started */
 	bool stuck;     /* for REPORT_ENDED: the daemon does not answer */
 };

@@ -252,6 +252,22 @@ size_t job_children(const struct job *job)
 	return roots.count;
 }
 
+bool job_may_have_sent(pid_t pid, uid_t uid)
+{
+	const int64_t self = process_self();
+	int64_t at = pid;
+
+	if (pid <= 0) /* the kernel, or a process outside the caller's pid namespace */
+		return false;
+	while (at > 0 && at != self) {
+		const int64_t parent = process_parent(at);
+
+		/* If an ancestor has just ended, the sender has a new one, so begin again. */
+		at = parent || at == pid || process_runs(at) ? parent : pid;
+	}
+	return at == self || (uid == getuid() && kill(pid, 0) < 0 && errno == ESRCH);
+}
+
 static bool job_has(const struct job *job, bool (*is)(const char *, const void *), const char *name)
 {
 	const struct family pids = job_list(job);

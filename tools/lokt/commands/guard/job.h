@@ -69,6 +69,11 @@ struct survivors job_running(const struct job *job, pid_t except);
  * job has ended: every process of the job descends from such a child, and no child vanishes until the caller reaps it. */
 size_t job_children(const struct job *job);
 
+/* Returns true if the sender of a signal may belong to the job, as after `kill 0`. `pid` and `uid` are from the signal's
+ * siginfo_t. A sender of the caller's uid that is gone already counts as one of the job, because a subshell usually ends right
+ * after its `kill 0`. systemd and timeout(1) outlive the job that they stop. */
+bool job_may_have_sent(pid_t pid, uid_t uid);
+
 /* Returns true if /proc shows that a descendant of the caller has a memfd with this name open. Spared processes count too,
  * since they can still start a guard --reenter. */
 bool job_has_memfd(const char *name);

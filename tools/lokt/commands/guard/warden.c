@@ -34,6 +34,29 @@ bool signal_asks_to_end(int sig)
 	return sig == SIGTERM || sig == SIGINT || sig == SIGHUP || sig == SIGQUIT || sig == SIGPIPE;
 }
 
+/* Records that the job was told to stop. If the warden has sent a success already, it will send the corrected outcome. */
+static void termination_note(struct warden *warden)
+{
+	warden->terminated = true;
+	if (warden->outcome == OUTCOME_EXIT)
+		warden->outcome = OUTCOME_NONE;
+}
+
+/* Records a signal that asks the job to end. A signal to guard counts even if the command has ended, because after a signal to
+ * the process group the command can exit before guard has passed the signal on. */
+static void signal_note(struct warden *warden, const struct warden_event *event)
+{
+	const struct delivery *signal = &event->signal;
+
+	if (!event->fatal || (signal->late && signal->recipients != RECIPIENT_GUARD))
+		return;
+	warden->cut_short = true;
+	/* The warden is in a session of its own, so the job's `kill 0` never reaches it. */
+	if (event->terminates ||
+		(signal->receipt.sig == SIGTERM && signal->recipients == RECIPIENT_WARDEN))
+		termination_note(warden);
+}
+
 /* Forwards a signal to the processes that have not received it. A signal to stop or continue goes to the whole job, and
  * any other to the command alone. After the command has ended, a signal such as SIGTERM goes to the rest of the job.
  * That happens only if it was sent to the warden, or to guard while a SIGKILL of the job is pending. */
@@ -59,6 +82,10 @@ static void signal_pass(
 	} else if (!signal->late) {
 		if (sig == SIGINT)
 			warden->interrupted = signal->reach != REACH_NONE;
+		/* A SIGTERM to guard alone is no `kill 0`, so it counts whoever has sent it. */
+		if (sig == SIGTERM && event->fatal && signal->reach == REACH_NONE &&
+			warden->command < COMMAND_IN_DOUBT)
+			termination_note(warden);
 		EMIT(fx, DO_FORWARD, .sig = sig, .reach = signal->reach);
 	} else if (ends) {
 		bystanders_spare(warden, fx);
@@ -190,10 +217,7 @@ void warden_step(struct warden *warden, const struct warden_event *event, int64_
 	warden->now_ms = now_ms;
 	warden->verdict = *verdict;
 	switch (event->kind) {
-	case ON_SIGNAL:
-		warden->cut_short |= event->fatal &&
-			(!event->signal.late || event->signal.recipients == RECIPIENT_GUARD);
-		break;
+	case ON_SIGNAL: signal_note(warden, event); break;
 	case ON_REACH: signal_pass(warden, event, fx); break;
 	case ON_COMMAND: command_note(warden, event->status); break;
 	case ON_LEAVING: guard_leave(warden, event->last, fx); break;

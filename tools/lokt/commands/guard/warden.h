@@ -69,6 +69,9 @@ struct warden {
 	bool interrupted; /* the last SIGINT reached the command's process group, as Ctrl-C does */
 	bool last;        /* guard's exit will end the container, and with it the job */
 	bool stays;       /* guard was told that the job outlives its command */
+	/* The job was told to stop with SIGTERM, so an exit code of 0 is recorded as that signal. SIGHUP and SIGINT do not
+	 * count, because many programs reload after the first, and go on after the second. */
+	bool terminated;
 	/* The job's outcome, once the warden has queued it for the daemon. OUTCOME_NONE before that, or if a corrected
 	 * outcome must be sent. */
 	uint32_t outcome;
@@ -121,6 +124,7 @@ struct warden_event {
 	struct delivery signal;
 	/* True if the signal asks a process to end, as SIGTERM does, and guard was not started with that signal ignored. */
 	bool fatal;
+	bool terminates; /* for ON_SIGNAL: as order::terminates */
 	int status;
 	bool last, found, childless;
 	/* `ended` is true if the warden's remaining children are all outside the job, see job_has_ended(). `releasing` is
@@ -201,6 +205,9 @@ bool warden_watches(const struct warden *warden);
 
 /* Returns true for a signal that asks a process to end. */
 bool signal_asks_to_end(int sig);
+
+/* Does the same, but returns false if guard was started with that signal ignored, as under nohup(1). */
+bool signal_is_fatal(int sig);
 
 /* Runs the warden in a newly forked process: starts the command, and watches the job and its hold. `channel` is the
  * socket to guard, on which the warden sends each struct report and receives each struct order. */

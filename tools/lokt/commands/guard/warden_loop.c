@@ -193,8 +193,7 @@ static void step(struct loop *loop, const struct warden_event *event)
 		STEP(loop, ON_SEARCHED, .found = results.found);
 }
 
-/* Returns true if `sig` asks a process to end, unless guard was started with that signal ignored, as under nohup(1). */
-static bool is_fatal(int sig)
+bool signal_is_fatal(int sig)
 {
 	struct sigaction action;
 
@@ -209,7 +208,8 @@ static void signal_hear(struct loop *loop, struct order order, enum recipient re
 		.recipients = recipient,
 		.late = !loop->job.command};
 
-	STEP(loop, ON_SIGNAL, .signal = signal, .fatal = is_fatal(order.sig));
+	STEP(loop, ON_SIGNAL, .signal = signal, .fatal = signal_is_fatal(order.sig),
+		.terminates = order.terminates);
 	relay_hear(&loop->relay, &signal);
 }
 
@@ -266,7 +266,8 @@ static void signals_read(struct loop *loop)
 				RECIPIENT_WARDEN);
 	children_reap(loop);
 	while (relay_next(&loop->relay, &signal))
-		STEP(loop, ON_REACH, .signal = signal, .fatal = is_fatal(signal.receipt.sig));
+		STEP(loop, ON_REACH, .signal = signal,
+			.fatal = signal_is_fatal(signal.receipt.sig));
 	if (loop->warden.command == COMMAND_ENDED && loop->relay.witness &&
 		job_children(&(struct job){0}) <= 1) {
 		relay_stop(&loop->relay);

@@ -14,17 +14,23 @@
 #define FIRST_INTERVAL_MS 5
 #define LAST_INTERVAL_MS 250
 
+/* Returns guard's exit code. It is never 0 if guard has begun to end the job on its own. */
 static int exit_code(const struct warden *warden)
 {
+	const bool ended = warden->kill_ms != NEVER ||
+		(warden->hold == HOLD_LOST && warden->duty->on_lost == LOST_TERM);
+
 	if (warden->overtime)
 		return CODE_OVERTIME;
-	return warden->kill_ms != NEVER && warden->code == CODE_OK ? CODE_ERROR : warden->code;
+	return ended && warden->code == CODE_OK ? CODE_ERROR : warden->code;
 }
 
 static uint32_t outcome_of(const struct warden *warden)
 {
 	if (warden->signal && !warden->overtime)
 		return OUTCOME_SIGNAL + (uint32_t)warden->signal;
+	if (warden->terminated && exit_code(warden) == CODE_OK)
+		return OUTCOME_SIGNAL + SIGTERM;
 	return OUTCOME_EXIT + (uint32_t)exit_code(warden);
 }
 
@@ -146,7 +152,7 @@ static void guard_dismiss(struct warden *warden, bool over, struct warden_effect
 		TELL(fx, REPORT_ENDED, .code = exit_code(warden), .stays = warden->stays,
 			.outcome = warden->outcome,
 			.interrupted = warden->signal == SIGINT && warden->interrupted,
-			.stuck = warden->verdict.stuck);
+			.terminated = warden->terminated, .stuck = warden->verdict.stuck);
 		phase_set(&warden->guard, GUARD_KNOWS);
 	}
 	if (over) {
@@ -164,7 +170,7 @@ void leftovers_judge(
 {
 	const bool over = job_is_over(warden, event);
 
-	if (over || overtime_ms(warden) == NEVER || warden->code != CODE_OK)
+	if (over || overtime_ms(warden) == NEVER || outcome_of(warden) != OUTCOME_EXIT)
 		outcome_report(warden, fx);
 	if (!over)
 		early_tend(warden, event->trying, fx);
