@@ -26,7 +26,8 @@ struct reading {
 	int argc, at;
 	int name;    /* the lock name's index in the new arguments, or -1 */
 	int timeout; /* the index of -w or --timeout in the new arguments, or -1 */
-	bool try, string, help;
+	int string;  /* the index of -c or --command in the new arguments, or -1 */
+	bool try, help;
 };
 
 static bool is(const char *word, const char *text)
@@ -114,8 +115,10 @@ static void flag_read(struct rewrite *rewrite, struct reading *old)
 	const bool joined = strncmp(word, "--wait=", 7) == 0;
 
 	old->help |= is(word, "--help") || has_letter(word, 'h');
-	old->string |= strncmp(word, "--com", 5) == 0 || has_letter(word, 'c');
-	old->try |= strncmp(word, "--non", 5) == 0 || is(word, "--nb") || has_letter(word, 'n');
+	old->try |= is(word, "--nonblock") || is(word, "--nonblocking") || is(word, "--nb") ||
+		has_letter(word, 'n');
+	if (is(word, "--command") || strncmp(word, "--command=", 10) == 0 || has_letter(word, 'c'))
+		old->string = rewrite->argc;
 	if (is(word, "--verbose")) {
 		change_note(rewrite, "guard: there is no flag '--verbose'; leave it out");
 	} else if (joined || wait_has_value(old)) {
@@ -135,15 +138,14 @@ static void flag_read(struct rewrite *rewrite, struct reading *old)
 }
 
 /* Returns true if the current operand, which follows the lock name, begins the command. It must be a path or a runnable
- * program. Returns false after -c, and for `NAME NAME --`, because guard_check() has better messages for those
- * mistakes. */
+ * program. Returns false for `NAME NAME --`, because guard_check() has a better message for that mistake. */
 static bool command_begins(const struct reading *old, const char *name)
 {
 	const char *word = old->argv[old->at];
 	const bool last = old->at + 1 < old->argc && is(old->argv[old->at + 1], "--");
 	const bool two_names = last && name_is_group(name) && name_is_group(word);
 
-	return !old->string && !two_names && (strchr(word, '/') || program_is_runnable(word));
+	return !two_names && (strchr(word, '/') || program_is_runnable(word));
 }
 
 /* Returns true if the current `--` is followed by the file to lock, as in `flock -- FILE COMMAND`. A word counts as
@@ -167,17 +169,20 @@ static bool operand_is_job(const struct reading *old)
 	for (int i = old->at; i < old->argc; i++)
 		if (is(old->argv[i], "--") || is(old->argv[i], "-c"))
 			return false;
-	if (old->string || !strchr(word, '/') || program_is_runnable(next))
+	if (!strchr(word, '/') || program_is_runnable(next))
 		return false;
 	return program_is_runnable(word) || is(strrchr(word, '.'), ".sh");
 }
 
-/* Reads the flags and the name. Returns false if an operand is neither the name nor the command. */
+/* Reads the flags and the name. Returns false if an operand is neither the name nor the command, or if an argument
+ * follows the string of -c. */
 static bool flags_read(struct rewrite *rewrite, struct reading *old)
 {
 	for (; old->at < old->argc; old->at++) {
 		const char *word = old->argv[old->at];
 
+		if (old->string >= 0)
+			return false;
 		if (is(word, "--")) {
 			if (!file_follows(old))
 				break;
@@ -204,7 +209,7 @@ static void name_supply(struct rewrite *rewrite, struct reading *old)
 	const char *program =
 		old->at + has_dashes < old->argc ? old->argv[old->at + has_dashes] : NULL;
 
-	if (old->name >= 0 || (!program && !old->string) ||
+	if (old->name >= 0 || (!program && old->string < 0) ||
 		(program && is(strrchr(program, '.'), ".lock")))
 		return;
 	change_note(rewrite,
@@ -213,6 +218,7 @@ static void name_supply(struct rewrite *rewrite, struct reading *old)
 	rewrite->argv[0] = (char *)"NAME";
 	old->name = 0;
 	old->timeout += old->timeout >= 0;
+	old->string += old->string >= 0;
 }
 
 /* Puts "./" before the lock name at index `at` if the user clearly meant a file, as flock(1) would assume. The file
@@ -228,19 +234,29 @@ static void file_spell(struct rewrite *rewrite, int at)
 		rewrite->argv[at] = rewrite->file;
 }
 
-/* If the argument at index `at` is a path or other text that is not a valid lock name, replaces it with a suggested
- * name. For a path in a mount's locks/, it also adds --mount. */
-static void name_replace(struct rewrite *rewrite, int at)
+/* Adds --mount to the new arguments. It goes before -c, because nothing may follow that flag's string. */
+static void mount_add(struct rewrite *rewrite, const struct reading *old, char *root)
 {
-	rewrite->kind = target_guess(&rewrite->target, rewrite->argv[at]);
+	const int at = old->string >= 0 ? old->string : rewrite->argc;
+	char **const place = rewrite->argv + at;
+
+	memmove(place + 2, place, (size_t)(rewrite->argc - at) * sizeof(*place));
+	place[0] = (char *)"--mount";
+	place[1] = root;
+	rewrite->argc += 2;
+}
+
+/* If the user gave a path or other text that is not a valid lock name, replaces it with a suggested name. For a path in
+ * a mount's locks/, it also adds --mount. */
+static void name_replace(struct rewrite *rewrite, const struct reading *old)
+{
+	rewrite->kind = target_guess(&rewrite->target, rewrite->argv[old->name]);
 	if (rewrite->kind == TARGET_NONE)
 		return;
-	rewrite->operand = rewrite->argv[at];
-	rewrite->argv[at] = rewrite->target.name;
-	if (rewrite->kind == TARGET_LOCK && *rewrite->target.mount.root) {
-		word_add(rewrite, "--mount");
-		word_add(rewrite, rewrite->target.mount.root);
-	}
+	rewrite->operand = rewrite->argv[old->name];
+	rewrite->argv[old->name] = rewrite->target.name;
+	if (rewrite->kind == TARGET_LOCK && *rewrite->target.mount.root)
+		mount_add(rewrite, old, rewrite->target.mount.root);
 }
 
 /* Removes the timeout flag at index `at`, and its value. flock(1) ignores -w if -n is given, but guard refuses that
@@ -259,7 +275,7 @@ static void command_add(struct rewrite *rewrite, const struct reading *old, bool
 {
 	const bool dashes = old->at < old->argc && is(old->argv[old->at], "--");
 
-	if (old->at == old->argc && (old->string || descriptor))
+	if (old->at == old->argc && (old->string >= 0 || descriptor))
 		return;
 	word_add(rewrite, "--");
 	for (int i = old->at + dashes; i < old->argc; i++)
@@ -279,7 +295,8 @@ static void line_write(struct rewrite *rewrite, const char *name)
 bool rewrite_make(
 	struct rewrite *rewrite, const struct args *args, int argc, char **argv, const char *why)
 {
-	struct reading old = {.args = args, .argv = argv, .argc = argc, .name = -1, .timeout = -1};
+	struct reading old = {
+		.args = args, .argv = argv, .argc = argc, .name = -1, .timeout = -1, .string = -1};
 	const int room = ((int)strlen(PLAIN) + 2) * argc + 6;
 	char **words = calloc((size_t)room + 1, sizeof(*words));
 
@@ -300,10 +317,10 @@ bool rewrite_make(
 
 	if (old.try && old.timeout >= 0)
 		change_note(rewrite, "guard: -n does not wait; leave out -w");
-	if (understood && (old.string || rewrite->why)) /* the line has flock's form */
+	if (understood && (old.string >= 0 || rewrite->why)) /* the line has flock's form */
 		file_spell(rewrite, old.name);
 	if (understood)
-		name_replace(rewrite, old.name);
+		name_replace(rewrite, &old);
 	if (!understood || (!rewrite->why && !rewrite->operand)) {
 		rewrite_free(rewrite);
 		return false;
