@@ -129,6 +129,8 @@ static void declarations_add(struct job_rows *rows, const cJSON *records)
 
 bool job_row_owns(const struct job_row *row, const struct party *party)
 {
+	if (names_have(json_text(party->json, "no_run_of"), row->name))
+		return false;
 	return !row->watch || json_true(row->record, "declared") ||
 		party->uid == json_int(row->record, "uid", 0);
 }

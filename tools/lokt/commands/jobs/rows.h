@@ -78,7 +78,7 @@ void job_rows_select(struct job_rows *rows,
 void job_rows_finish(struct job_rows *rows);
 
 /* Returns true if `party`, a holder or waiter of the row's lock, is a run of the row's job. Only a user's own watch tells
- * the users apart. */
+ * the users apart, and leaves out those who only use the lock. */
 bool job_row_owns(const struct job_row *row, const struct party *party);
 
 /* Returns true if the board shows this row without --all. It does if the job is watched, is in use or ran in the last

@@ -73,6 +73,8 @@ static bool text_member_read(struct scan *scan, const char *key, struct run *run
 		name_read(scan, run);
 	} else if (is(key, "names")) {
 		group_read(scan, run);
+	} else if (is(key, "no_run_of")) {
+		clean_read(scan, run->no_run_of, sizeof(run->no_run_of));
 	} else if (is(key, "owner")) {
 		clean_read(scan, run->owner, sizeof(run->owner));
 	} else if (is(key, "host")) {

@@ -36,6 +36,7 @@ static void run_fill(struct run *run, enum run_state state, const cJSON *item)
 		.shared = json_is(item, "mode", "shared"),
 		.group = json_count(item, "names") > 1};
 	json_names(run->names, sizeof(run->names), item);
+	snprintf(run->no_run_of, sizeof(run->no_run_of), "%s", json_text(item, "no_run_of"));
 	snprintf(run->owner, sizeof(run->owner), "%s", json_text(item, "owner"));
 	snprintf(run->host, sizeof(run->host), "%s", host_of(item) ? host_of(item) : "");
 }

@@ -40,6 +40,11 @@ bool run_counts(const struct run *run)
 	return run->state < RUN_ENDS;
 }
 
+bool run_is_visitor(const struct run *run, const char *name)
+{
+	return names_have(run->no_run_of, name);
+}
+
 int64_t run_end_ms(const struct run *run)
 {
 	return run->at_ms + (run->held_ms > 0 ? run->held_ms : 0);
@@ -84,4 +89,5 @@ void run_update(struct run *run, const struct run *later)
 	run->outcome = later->outcome;
 	run->lost = later->lost;
 	strcpy(run->reason, later->reason);
+	strcpy(run->no_run_of, later->no_run_of);
 }

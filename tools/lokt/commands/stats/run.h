@@ -8,6 +8,7 @@
 
 #include "base/spelling.h"
 #include "core/base/run_result.h"
+#include "core/base/spec.h"
 
 #define RUN_UNKNOWN (-1) /* stands for a duration that the audit log does not give */
 #define RUN_WORD 24      /* buffer size for run::reason and for the text of run_outcome() */
@@ -69,6 +70,9 @@ struct run {
 	char detail[128];          /* why the lock was frozen */
 	/* The lock's name, or the path of its lock file, or the names of a group of locks joined by '+'. */
 	char names[SPELLING_ROOM];
+	/* The names whose lock this hold or request only uses, joined by '+'. It is no run of their watched jobs. The log
+	 * does not say this at the grant. */
+	char no_run_of[SPEC_MAX + 1];
 };
 
 /* Returns the name of a state for the JSON output, such as "released". */
@@ -80,6 +84,9 @@ enum run_result run_result(const struct run *run);
 /* Returns true if `run` is the event by which a job's run is counted as a success or a failure. Each run has one such
  * event. That is the end of its hold, unless it is known earlier that the run has failed. */
 bool run_counts(const struct run *run);
+
+/* Returns true if `run` only uses the lock `name`, and is no run of the job that its user watches there. */
+bool run_is_visitor(const struct run *run, const char *name);
 
 /* Returns when a hold ended, in ms since 1970. In the state RUN_OUTCOME, returns when the job's command ended. */
 int64_t run_end_ms(const struct run *run);

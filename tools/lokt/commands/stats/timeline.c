@@ -28,6 +28,7 @@ static const struct {
 	{'>', "not ended"}, {'?', "end unknown"}};
 
 struct layout {
+	const char *name;         /* of the lock */
 	bool dated;               /* true if some run began on another day than today */
 	int when, who, bar, note; /* widths */
 	struct axis axis;
@@ -52,7 +53,7 @@ static void who_write(char out[LABEL_TEXT], const struct run *run)
 		*run->host ? "@" : "", run->host);
 }
 
-static void note_write(char out[LABEL_TEXT], const struct run *run)
+static void note_write(char out[LABEL_TEXT], const struct run *run, const char *name)
 {
 	*out = '\0';
 	if (run_is_freeze(run)) {
@@ -69,6 +70,8 @@ static void note_write(char out[LABEL_TEXT], const struct run *run)
 		text_append(out, LABEL_TEXT, "refused: %s", run->reason);
 	} else {
 		run_outcome(out, run);
+		if (run_is_visitor(run, name))
+			text_append(out, LABEL_TEXT, ", not the job");
 		if (run->take > 1)
 			text_append(out, LABEL_TEXT, ", %" PRIu32 " slots", run->take);
 		if (run->group)
@@ -97,6 +100,7 @@ static void layout_find(struct layout *layout, const struct stats_query *query, 
 {
 	char today[CELL_TEXT], day[CELL_TEXT], text[LABEL_TEXT];
 
+	layout->name = query->target.name;
 	when_write(today, query->now_ms, "%F");
 	for (size_t i = 0; i < query->recent.count; i++) {
 		const struct run *run = &query->recent.shown[i]->run;
@@ -105,7 +109,7 @@ static void layout_find(struct layout *layout, const struct stats_query *query, 
 		layout->dated |= strcmp(day, today) != 0;
 		who_write(text, run);
 		width_raise(&layout->who, text, width / 5);
-		note_write(text, run);
+		note_write(text, run, layout->name);
 		width_raise(&layout->note, text, width / 4 + 1);
 	}
 	layout->when = layout->dated ? sizeof("12-31 23:59") - 1 : sizeof("23:59:59") - 1;
@@ -156,7 +160,7 @@ static void entry_print(struct layout *layout, const struct run *run)
 	cell_duration(waited, run->waited_ms);
 	cell_duration(held, run->state == RUN_REFUSED ? RUN_UNKNOWN : run->held_ms);
 	printf(" |%s| %4s %4s  ", bar, waited, held);
-	note_write(text, run);
+	note_write(text, run, layout->name);
 	cell_print_last(text, layout->note, run);
 }
 

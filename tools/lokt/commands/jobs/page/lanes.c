@@ -199,12 +199,8 @@ static void end_see(struct sorter *sorter, struct lane *lane, const struct run *
 {
 	const enum mark mark = end_mark(run);
 
-	if (lane->holder.token == run->token)
-		lane->holder.token = 0;
 	if (run->returned)
 		return;
-	runner_set(&lane->leaver, run);
-	lane->left_ms = run_end_ms(run);
 	if (lane_paint(sorter->lanes, lane, mark, run->at_ms, run_end_ms(run)))
 		lane->counts[mark] += !run->counted;
 	if (mark == MARK_OK && run->held_ms >= 0) {
@@ -218,9 +214,23 @@ static void holder_see(const struct lanes *lanes, struct lane *lane, const struc
 {
 	const enum mark mark = run_is_abandoned(run) ? MARK_FAILED : MARK_HELD;
 
-	runner_set(&lane->holder, run);
 	lane_paint(lanes, lane, mark, run->at_ms, lanes->to_ms);
 	lane->counts[mark] += mark == MARK_HELD || run_counts(run);
+}
+
+/* Updates who holds the lane's lock and who left it last, so that a wait can name its cause. */
+static void runners_note(struct lane *lane, const struct run *run)
+{
+	if (run->state == RUN_GRANTED || run->state == RUN_HELD)
+		runner_set(&lane->holder, run);
+	if (run->state >= RUN_ENDS)
+		return;
+	if (lane->holder.token == run->token)
+		lane->holder.token = 0;
+	if (run->returned)
+		return;
+	runner_set(&lane->leaver, run);
+	lane->left_ms = run_end_ms(run);
 }
 
 static void lane_see(struct sorter *sorter, struct lane *lane, const struct run *run)
@@ -233,7 +243,6 @@ static void lane_see(struct sorter *sorter, struct lane *lane, const struct run 
 		 * waited for another of them. */
 		wait_see(lanes, lane, run,
 			lane->left_ms > run->at_ms - run->waited_ms ? &lane->leaver : NULL);
-		runner_set(&lane->holder, run);
 		break;
 	case RUN_OUTCOME:
 		if (run_counts(run))
@@ -264,10 +273,13 @@ static void run_see(const char *name, const struct run *run, void *data)
 	struct lane *lane = lanes_find(sorter->lanes, name);
 
 	start_settle(sorter->lanes);
-	if (run_is_freeze(run))
+	if (run_is_freeze(run)) {
 		freeze_see(sorter, run);
-	else if (lane)
-		lane_see(sorter, lane, run);
+	} else if (lane) {
+		if (!run_is_visitor(run, name))
+			lane_see(sorter, lane, run);
+		runners_note(lane, run);
+	}
 }
 
 /* ---- all lanes ---- */
