@@ -96,17 +96,26 @@ outcome_is() {
 	same "the outcome of $1" "$2" "$(events "$end" | jq -c '[.exit, .signal]')"
 }
 
+# lib_is_ours PID: the process was started with this test's mount in LOKT_MOUNT.
+lib_is_ours() {
+	grep -qszxF "LOKT_MOUNT=$M" "/proc/$1/environ"
+}
+
 # lib_courier_has_closed NAME: the process that waits to report this job's outcome has closed the lock. Sets `courier` to
 # that process's pid.
 lib_courier_has_closed() {
-	courier=$(pgrep -f -- "guard $1 .* $T\$") && [ -d "/proc/$courier" ] &&
+	for courier in $(pgrep -f -- " guard $1 "); do
+		lib_is_ours "$courier" || continue
 		[ -z "$(find "/proc/$courier/fd" -lname "*/locks/$1*")" ]
+		return
+	done
+	false
 }
 
 # courier_stop NAME: sends SIGSTOP to the process that waits to report the outcome of an ended job, and sets `courier` to its
-# pid. The job's last argument must be $T. This function also makes the EXIT trap kill the stopped process.
+# pid. LOKT_MOUNT must be exported. This function also makes the EXIT trap kill the stopped process.
 courier_stop() {
 	wait_until 5 lib_courier_has_closed "$1" || fail "the courier of an ended job keeps its descriptor"
 	kill -STOP "$courier"
-	trap '! grep -qsF -- "$T" "/proc/$courier/cmdline" || kill -KILL "$courier"; lib_jobs_end' EXIT
+	trap '! lib_is_ours "$courier" || kill -KILL "$courier"; lib_jobs_end' EXIT
 }

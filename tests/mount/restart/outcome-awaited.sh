@@ -8,9 +8,9 @@ skip_on_cluster 'There are no orphans'
 export LOKT_MOUNT=$M
 
 lokt_start
-guard good --every 1h --retry 1ms -- sh -c './work good; exit 0' "$T"
-guard bad --every 1h --retry 1ms -- sh -c './work bad; exit 3' "$T"
-guard mute --grace 1m -- sh -c './work mute; exit 0' "$T"
+guard good --every 1h --retry 1ms -- sh -c './work good; exit 0'
+guard bad --every 1h --retry 1ms -- sh -c './work bad; exit 3'
+guard mute --grace 1m -- sh -c './work mute; exit 0'
 lokt_stop
 kill -KILL "$(<good.pid)" "$(<bad.pid)" "$(<mute.pid)"
 returns good 0

@@ -12,7 +12,7 @@ with_library blind
 lokt_start
 hold staying stays # the daemon searches only while a file of the old mount is open
 hold leaving leaves
-guard job --grace 1m -- sh -c './work job; exit 3' "$T"
+guard job --grace 1m -- sh -c './work job; exit 3'
 lokt_stop
 kill -KILL "$(<job.pid)"
 returns job 3

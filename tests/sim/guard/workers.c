@@ -254,7 +254,7 @@ void job_spare(struct job *own, const char *spec, const char *memfd)
 
 /* ---- relay.h, with a witness that answers at once ---- */
 
-void relay_start(struct relay *relay, char *const *argv)
+void relay_start(struct relay *relay, const char *names, char *const *argv)
 {
 	relay->channel = -1;
 }

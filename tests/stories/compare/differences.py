@@ -37,11 +37,6 @@ def is_termination(it: Difference) -> bool:
             and it.cell.target in ("group", "each"))
 
 
-def is_search(it: Difference) -> bool:
-    """A script cannot avoid this by leaving out its own ancestors, because guard's witness is not one of them."""
-    return it.aspect == "others with its arguments"
-
-
 def is_process(it: Difference) -> bool:
     return it.aspect in ("pid", "parent")
 
@@ -80,7 +75,6 @@ def is_environment(it: Difference) -> bool:
 RULES: dict[str, Callable[[Difference], bool]] = {
     "status": is_status,
     "SIGTERM": is_termination,
-    "search": is_search,
     "process": is_process,
     "PID 1": is_first_process,
     "orphan": is_orphan,

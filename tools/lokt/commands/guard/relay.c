@@ -7,9 +7,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-void relay_start(struct relay *relay, char *const *argv)
+void relay_start(struct relay *relay, const char *names, char *const *argv)
 {
-	const pid_t witness = witness_start(argv, &relay->channel);
+	const pid_t witness = witness_start(names, argv, &relay->channel);
 
 	relay->witness = witness > 0 ? witness : 0;
 }

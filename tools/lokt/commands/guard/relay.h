@@ -56,8 +56,8 @@ struct relay {
 	struct delivery last[NSIG];
 };
 
-/* Starts the witness process for the command `argv`. */
-void relay_start(struct relay *relay, char *const *argv);
+/* Starts the witness process for the command `argv`, which runs under the locks `names`. */
+void relay_start(struct relay *relay, const char *names, char *const *argv);
 
 /* Queues a signal that one process received, and asks the witness whether it got the signal too. If guard and the
  * warden both report the same signal, the two reports merge into one delivery. */

@@ -314,7 +314,8 @@ static int loop_begin(struct loop *loop, const struct launch *launch)
 	sigprocmask(SIG_SETMASK, &set, NULL);
 	/* If SIGCHLD is ignored, the exit code is lost. */
 	sigaction(SIGCHLD, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
-	relay_start(&loop->relay, duty->argv); /* first, so that pgrep -n finds the command */
+	/* The witness comes first, so that pgrep -n finds the command. */
+	relay_start(&loop->relay, duty->request->names, duty->argv);
 	if (prctl(PR_SET_CHILD_SUBREAPER, 1) < 0 ||
 		(loop->signals = signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK)) < 0 ||
 		(loop->job.command = child_start(duty->argv, passes ? duty->hold.fd : -1, launch)) <
