@@ -34,7 +34,7 @@ static enum health health_of(const cJSON *record)
 	if (json_true(watch, "excused"))
 		return HEALTH_EXCUSED;
 	if (!last)
-		return HEALTH_NEW;
+		return watch ? HEALTH_NEW : HEALTH_NONE;
 	return json_is(last, "result", "ok") ? HEALTH_OK : HEALTH_UNTOLD;
 }
 
@@ -235,7 +235,8 @@ bool job_row_is_current(const struct job_row *row)
 	const bool frozen = freezes_have(row->lock.json, row->name);
 	const bool used = row->lock.holders + row->lock.waiters > 0;
 
-	return row->watch || used || frozen || json_is(row->declared, "name", row->name) ||
+	return row->watch || json_true(row->record, "wants_watch") || used || frozen ||
+		json_is(row->declared, "name", row->name) ||
 		row->now_ms - row->ended_ms <= CURRENT_MS;
 }
 

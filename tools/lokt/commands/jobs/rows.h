@@ -25,7 +25,7 @@ enum health {
 	 * guard` ended that way since the last success. */
 	HEALTH_UNTOLD,
 	HEALTH_NEW,  /* the job is watched, and none of its runs has ended yet */
-	HEALTH_NONE, /* jobs.json has no record of this lock name */
+	HEALTH_NONE, /* the lock name has no watch, and jobs.json has no run of it */
 };
 
 /* A row of the board of `lokt jobs`. A lock name has one row for each watch on it, or a single row if it has no watch.
@@ -81,7 +81,7 @@ void job_rows_finish(struct job_rows *rows);
  * the users apart, and leaves out those who only use the lock. */
 bool job_row_owns(const struct job_row *row, const struct party *party);
 
-/* Returns true if the board shows this row without --all. It does if the job is watched, is in use or ran in the last
+/* Returns true if the board shows this row without --all. It does if the job has or wants a watch, is in use or ran in the last
  * day, or if a freeze or a declaration names exactly this lock. */
 bool job_row_is_current(const struct job_row *row);
 

@@ -61,8 +61,9 @@ static const char *now_text(const struct job_row *row)
 		past = clauses(failure_text(row), str_if(!row->watch, "not watched"));
 	else if (row->health == HEALTH_UNTOLD && row->watch && json_true(row->record, "untold"))
 		past = untold_clause(row);
-	const char *text = clauses(
-		ack_text(row), past, use_text(row), waiters_clause(row), freeze_clause(row, false));
+	const char *text = clauses(ack_text(row), past,
+		str_if(json_true(row->record, "wants_watch"), "no room for its watch"),
+		use_text(row), waiters_clause(row), freeze_clause(row, false));
 
 	if (*text)
 		return text;
