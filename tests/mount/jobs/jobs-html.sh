@@ -19,7 +19,16 @@ ln -s "$M" "a b"
 code 0 jobs --html --mount "$T/a b"
 told '<title>1 job in trouble'
 told "<code>lokt --mount '$T/a b' why bad</code>"
-code 3 jobs --html good missing
+code 0 jobs --html 'go*'
+told '<title>The selected watched jobs are well'
+told 'only the jobs that match <kbd>go*</kbd>.'
+code 3 jobs --html missing
+told '<title>1 name matches no job'
+refute "the page offers a first job" grep -q 'guard hello' said
+code 3 jobs --html good missing 'other*'
+told '<title>2 names match no job'
+told 'only the jobs that match <kbd>good, missing, other*</kbd>.'
+told '<p class="notice">No job matches <kbd>missing, other*</kbd>.'
 told '<a>good</a><b>ok</b>'
 refute "only the operands" grep -q '>bad<' said
 refute "only trouble has a card" grep -q '<article' said
@@ -30,8 +39,9 @@ done
 "$LOKT" jobs --html >/dev/full 2>said
 same "a full disk" 1 $?
 lokt_stop
-code 3 jobs --html --mount "$T/<b>"$'\xff\xe2\x80\xae'
+code 3 jobs --html good --mount "$T/<b>"$'\xff\xe2\x80\xae'
 told '<title>The mount is down'
+refute "a name is called unknown" grep -q 'No job matches' said
 check "the page says why, as text" grep -q '<p class="notice">.*/&lt;b&gt;????' said
 
 # ---- a directory stands in for the mount. With --since 12h, a column is a minute ----
