@@ -6,6 +6,7 @@
 . "$lib_tree/tests/harness/damage-lib.sh" || exit 1
 
 need jq sha256sum
+format=9
 
 # seal PREV BODY: the line of a log whose members are BODY, after the line with the hash PREV.
 seal() {
@@ -32,7 +33,7 @@ refuses() {
 	listing >"$T/before"
 	said=$("$LOKTFS" -o "state=$S" "$M" 2>&1 </dev/null)
 	same "$1: the exit code" 1 $?
-	[[ $said = *"$S: it has format 9, "*" reads formats up to 8; use the newer loktfs"* ]] ||
+	[[ $said = *"$S: it has format $((format + 1)), "*" reads formats up to $format; use the newer loktfs"* ]] ||
 		fail "$1: it says: $said"
 	same "$1: one line" 1 "$(wc -l <<<"$said")"
 	! mounted || fail "$1: it is mounted"
@@ -41,12 +42,12 @@ refuses() {
 
 lokt_start
 echo 1h >"$M/leases/kept@owner=ada"
-same "a checkpoint names its format" 8 "$(head -n 1 "$M/audit.jsonl" | jq .format)"
+same "a checkpoint names its format" $format "$(head -n 1 "$M/audit.jsonl" | jq .format)"
 lokt_stop
 file=$(lib_stored | tail -n 1)
 cp -a "$S" "$T/good"
 
-later "$file" 9
+later "$file" $((format + 1))
 refuses "a newer log"
 mkdir "$S/new.jsonl" # all that a start sets aside by its name, and removes
 mkdir "$S/tokens.d" && mv "$S/tokens" "$S/tokens.d" && ln -s nowhere "$S/tokens"
@@ -60,16 +61,16 @@ refuses "a newer log whose last file is empty"
 rm -rf "$S" && cp -a "$T/good" "$S"
 lokt_start
 next=$S/log.00000000000099999999.jsonl
-cp "$file" "$next" && later "$next" 9
+cp "$file" "$next" && later "$next" $((format + 1))
 said=$("$LOKTFS" --upgrade -o "state=$S" "$M" 2>&1)
 same "an upgrade to an older program: the exit code" 1 $?
-[[ $said = *"$S: it has format 9, "*"use the newer loktfs"* ]] || fail "an upgrade to an older program: $said"
+[[ $said = *"$S: it has format $((format + 1)), "*"use the newer loktfs"* ]] || fail "an upgrade to an older program: $said"
 rm "$next"
 lokt_stop
 
 # A format that only damage made newer is damage.
 rm -rf "$S" && cp -a "$T/good" "$S"
-sed -i '1s/"format":8/"format":9/' "$file"
+sed -i "1s/\"format\":$format/\"format\":$((format + 1))/" "$file"
 ! attributes_work || log_give_up "a damaged format"
 lokt_start
 check "damage is set aside" happened '.event == "corrupt-break"'
@@ -90,5 +91,5 @@ lokt_forget
 lokt_start
 same "the lease is kept" held "$(status kept .state)"
 same "nothing is damaged" 0 "$(count '.event == "corrupt-break"')"
-same "the new file names its format" '[null,8]' "$(events '.event == "checkpoint"' | jq -sc 'map(.format)')"
+same "the new file names its format" "[null,$format]" "$(events '.event == "checkpoint"' | jq -sc 'map(.format)')"
 lokt_stop
