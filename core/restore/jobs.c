@@ -1,5 +1,4 @@
 /* Writes the records of jobs into a checkpoint, and restores them from a checkpoint. See state/state.h. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "core/state/state.h"
@@ -16,6 +15,7 @@ static void job_write(const struct job *job, struct text *text)
 	part.reason = job->last.reason;
 	record_set_outcome(&part, job->last.outcome);
 	part.overdue_ms = job->overdue_ms;
+	part.wants_watch = job->wants_watch;
 	part.since_ms = job->changed_ms;
 	part.next_token = job->first_token;
 	part.past = job->past;
@@ -31,7 +31,7 @@ void jobs_write(const struct engine *engine, struct text *text)
 	text_key(text, "jobs");
 	text_put(text, "[");
 	for (; job; job = job_after(engine, NULL, job))
-		if (job->overdue_ms)
+		if (job->overdue_ms || job->wants_watch)
 			job_write(job, text);
 	list_each(item, following, &engine->jobs.unwatched)
 		job_write(container_of(item, struct job, of_all), text);
@@ -49,8 +49,10 @@ static bool part_ok(const struct record *part)
 		return false;
 	if (past->former_ms && (part->overdue_ms || part->uid != JOB_DECLARED))
 		return false;
+	if (part->wants_watch && (part->overdue_ms || part->uid == JOB_DECLARED))
+		return false;
 	if (!*past->runs)
-		return part->overdue_ms || past->former_ms;
+		return part->overdue_ms || past->former_ms || part->wants_watch;
 	return record_ends_hold(past->ended) || past->ended == RECORD_OUTCOME;
 }
 
@@ -58,14 +60,12 @@ int job_restore(struct engine *engine, const struct record *part)
 {
 	if (!part_ok(part) || job_find(engine, part->names, part->uid))
 		return ERR_CORRUPT;
-	struct job *job = job_alloc(engine, part->names);
-	struct user *user = job ? user_get(engine, part->uid) : NULL;
+	struct job *job = job_create(engine, part->names, part->uid);
 
-	if (!user) {
-		free(job);
+	if (!job)
 		return ERR_NO_MEMORY;
-	}
-	job_enter(engine, job, user);
+	if (part->wants_watch)
+		job_want(engine, job);
 	if (part->overdue_ms)
 		job_watch(engine, job, part->overdue_ms);
 	job->changed_ms = part->since_ms;

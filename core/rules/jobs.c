@@ -168,7 +168,7 @@ static void spares_finish(struct engine *engine, struct spares *spares)
 
 /* Returns the record that a spare has become, or NULL if there is no room. */
 static struct job *spare_enter(
-	struct engine *engine, struct spares *spares, size_t i, int64_t now_ms)
+	struct engine *engine, struct spares *spares, size_t i, const struct job_update *update)
 {
 	struct job *job = spares->jobs[i];
 
@@ -176,7 +176,7 @@ static struct job *spare_enter(
 		return NULL;
 	spares->jobs[i] = NULL;
 	job_enter(engine, job, spares->user);
-	jobs_evict(engine, job, now_ms);
+	jobs_evict(engine, job, !update->run, update->record->wall_ms);
 	return job;
 }
 
@@ -205,11 +205,13 @@ static int job_update_apply(struct engine *engine, const struct job_update *upda
 		if (names_have(record->no_run_of, name))
 			continue;
 		if (!job && spares.user)
-			job = spare_enter(engine, &spares, i, record->wall_ms);
+			job = spare_enter(engine, &spares, i, update);
 		if (job && update->run)
 			run_add(engine, job, update);
 		else if (job && (job->overdue_ms || job_has_room(engine, record->uid)))
 			watch_note(engine, job, record);
+		else if (!update->run && engine->jobs.version_7)
+			err = want_note(engine, name, record->uid);
 	}
 	spares_finish(engine, &spares);
 	return err;
@@ -249,6 +251,7 @@ static void settings_note(struct jobs *jobs, const struct settings *settings)
 		return;
 	jobs->kept = settings_have_jobs(settings);
 	jobs->version_6 = settings_have_version_6(settings);
+	jobs->version_7 = settings_have_version_7(settings);
 	jobs->user_max = settings->limits.user[LIMIT_JOBS];
 	jobs->total_max = settings->limits.total[LIMIT_JOBS];
 }

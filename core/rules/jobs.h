@@ -6,7 +6,7 @@
  *
  *   outcome             counts as a run if it reports a failure. The end of that hold is then not a second run
  *   the end of a hold   counts as a run, unless the grant was given back. A success or a failure creates a record
- *   watch               creates a record or changes its watch, see watch.h
+ *   watch               creates a record or changes its watch, or notes that there is no room for it, see watch.h
  *   deny                becomes the last refusal of a watched job unless a cooldown caused it, see watch.h
  *   thaw, unfreeze      give more time to the jobs that the freeze has kept from starting, see watch.h
  *   a name in declared/ creates, changes or ends the record of a declared watch, see declared_watch.h
@@ -27,7 +27,8 @@ struct engine;
 
 /* Updates the job records for the log line `record`, which may be of any kind. When the log is replayed, `claim` is the
  * hold that the line is about. For a new line `claim` is NULL, since `record` then describes the hold itself. `host` is
- * the name of record::host in a cluster. Returns OK, or ERR_NO_MEMORY or ERR_CORRUPT with nothing changed. */
+ * the name of record::host in a cluster. Returns OK, ERR_NO_MEMORY or ERR_CORRUPT. After an error nothing has changed,
+ * except that a `watch` line beyond the limit max_jobs may have been applied to the first names of its group. */
 int jobs_note(struct engine *engine, const struct record *record, const struct claim *claim,
 	const char *host);
 

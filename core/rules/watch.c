@@ -7,7 +7,40 @@
 #include "freeze.h"
 #include "jobs.h"
 
-/* Returns true if one of the names has another watch, or has none and room for one. */
+/* Returns the record that is to say that the limit max_jobs has refused a job's watch, or NULL if it has to be created. That
+ * is the job's own record, unless too many jobs want a watch. Then this changes `name` and `uid` to those of JOB_OVERFLOW. */
+static struct job *want_find(const struct engine *engine, const char **name, uint32_t *uid)
+{
+	struct job *job = job_find(engine, *name, *uid);
+
+	if ((job && job->wants_watch) || engine->jobs.wanting < JOBS_WANTING_MAX)
+		return job;
+	*name = JOB_OVERFLOW;
+	*uid = 0;
+	return job_find(engine, *name, *uid);
+}
+
+/* Returns true if want_note() would change a record. */
+static bool want_is_new(const struct engine *engine, const char *name, uint32_t uid)
+{
+	const struct job *job = want_find(engine, &name, &uid);
+
+	return settings_have_version_7(&engine->settings) &&
+		(!job || (!job->wants_watch && !job->overdue_ms));
+}
+
+int want_note(struct engine *engine, const char *name, uint32_t uid)
+{
+	struct job *job = want_find(engine, &name, &uid);
+
+	if (!job && !(job = job_create(engine, name, uid)))
+		return ERR_NO_MEMORY;
+	if (!job->overdue_ms)
+		job_want(engine, job);
+	return OK;
+}
+
+/* Returns true if one of the names has another watch, or has none and either room for one or no record of that lack. */
 static bool watch_differs(const struct engine *engine, const struct spec *spec, uint32_t uid)
 {
 	const char *names = spec->names;
@@ -17,7 +50,7 @@ static bool watch_differs(const struct engine *engine, const struct spec *spec, 
 		const struct job *job = job_watched(engine, name, uid);
 
 		if (job ? !job->first_token && job->overdue_ms != spec->overdue_ms
-			: job_has_room(engine, uid))
+			: job_has_room(engine, uid) || want_is_new(engine, name, uid))
 			return true;
 	}
 	return false;

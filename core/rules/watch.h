@@ -9,8 +9,9 @@
 struct engine;
 struct job;
 
-/* Adds a RECORD_WATCH to `fx` if the request's option `overdue=` is new for its job, or has a new value. If the log
- * cannot be written now, the line is kept as debt. */
+/* Adds a RECORD_WATCH to `fx` if the request's option `overdue=` is new for its job, or has a new value. From rules
+ * version 7 on, it also adds one when the limit max_jobs first refuses the watch. If the log cannot be written now, the
+ * line is kept as debt. */
 void watch_ask(struct engine *engine, const struct event *event, struct effects *fx);
 
 /* Imports a job's `overdue=` from another mount, by adding a RECORD_WATCH to `fx`. A job that already has an `overdue=`
@@ -24,6 +25,10 @@ bool watch_ok(const struct record *record);
 /* Applies a RECORD_WATCH to `job`: sets its `overdue=`, and copies any imported failure or missed deadline. If the job
  * has no `overdue=` yet, job_has_room() must be true for its user. */
 void watch_note(struct engine *engine, struct job *job, const struct record *record);
+
+/* Applies a RECORD_WATCH to a job for whose watch there is no room: sets job::wants_watch, in a new record if need be.
+ * Returns OK or ERR_NO_MEMORY. */
+int want_note(struct engine *engine, const char *name, uint32_t uid);
 
 /* Copies into `job` the failure and the missed deadline, if any, that a RECORD_WATCH has imported from another mount.
  * Leaves job::overdue_ms unchanged. */

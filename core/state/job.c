@@ -123,7 +123,7 @@ bool job_is_stale(const struct job *job, int64_t now_ms)
 {
 	if (job_is_hidden(job))
 		return now_ms - job->past.removed_ms > JOB_REMOVED_MS;
-	return !job->overdue_ms && now_ms - job->last.ended_ms > JOB_KEEP_MS;
+	return !job->overdue_ms && !job->wants_watch && now_ms - job->last.ended_ms > JOB_KEEP_MS;
 }
 
 bool job_has_room(const struct engine *engine, uint32_t uid)
@@ -146,7 +146,30 @@ static struct job *oldest_of(const struct user *user)
 	return container_of(user->unwatched.next, struct job, of_user);
 }
 
-void jobs_evict(struct engine *engine, const struct job *newest, int64_t now_ms)
+/* Returns true if a user has too many records, of which `watched` more are about to get a watch. The default of max_jobs
+ * is high so that every watch fits. Names that are used only once would fill that room too, and enlarge each checkpoint,
+ * so under the default the unwatched records have a lower limit. */
+static bool user_is_crowded(const struct jobs *jobs, const struct user *user, uint32_t watched)
+{
+	const uint32_t count = user->has[LIMIT_JOBS] - user->wanting;
+
+	return count > jobs->user_max ||
+		(jobs->version_7 && jobs->user_max == WATCHES_OF_USER &&
+			count - user->watches - watched > JOBS_OF_USER);
+}
+
+/* Like user_is_crowded(), for all users together. */
+static bool all_are_crowded(const struct engine *engine, uint32_t watched)
+{
+	const struct jobs *jobs = &engine->jobs;
+	const uint32_t count = engine->has[LIMIT_JOBS] - jobs->wanting;
+
+	return count > jobs->total_max ||
+		(jobs->version_7 && jobs->total_max == WATCHES_OF_ALL &&
+			count - jobs->watches - watched > JOBS_OF_ALL);
+}
+
+void jobs_evict(struct engine *engine, const struct job *newest, bool watched, int64_t now_ms)
 {
 	const struct jobs *jobs = &engine->jobs;
 	const struct user *user = newest->user;
@@ -154,9 +177,9 @@ void jobs_evict(struct engine *engine, const struct job *newest, int64_t now_ms)
 	assert(job_has_room(engine, user->uid) && jobs->unwatched.prev == &newest->of_all);
 	while (oldest_of_all(engine) != newest && job_is_stale(oldest_of_all(engine), now_ms))
 		job_destroy(engine, oldest_of_all(engine));
-	while (user->has[LIMIT_JOBS] > jobs->user_max)
+	while (user_is_crowded(jobs, user, watched))
 		job_destroy(engine, oldest_of(user));
-	while (user->uid != 0 && engine->has[LIMIT_JOBS] > jobs->total_max)
+	while (user->uid != 0 && all_are_crowded(engine, watched))
 		job_destroy(engine, oldest_of_all(engine));
 }
 
@@ -202,6 +225,19 @@ void job_enter(struct engine *engine, struct job *job, struct user *user)
 	job_touch(engine, job);
 }
 
+struct job *job_create(struct engine *engine, const char *name, uint32_t uid)
+{
+	struct job *job = job_alloc(engine, name);
+	struct user *user = job ? user_get(engine, uid) : NULL;
+
+	if (!user) {
+		free(job);
+		return NULL;
+	}
+	job_enter(engine, job, user);
+	return job;
+}
+
 static void job_unlist(struct job *job)
 {
 	list_remove(&job->of_all);
@@ -210,7 +246,7 @@ static void job_unlist(struct job *job)
 
 void job_touch(struct engine *engine, struct job *job)
 {
-	if (job->overdue_ms)
+	if (job->overdue_ms || job->wants_watch)
 		return;
 	job_unlist(job);
 	list_add_before(&engine->jobs.unwatched, &job->of_all);
@@ -223,9 +259,21 @@ void job_watch(struct engine *engine, struct job *job, uint64_t overdue_ms)
 
 	job->user->watches += more;
 	engine->jobs.watches += more;
+	job->user->wanting -= job->wants_watch;
+	engine->jobs.wanting -= job->wants_watch;
+	job->wants_watch = false;
 	job->overdue_ms = overdue_ms;
 	job_unlist(job);
 	job_touch(engine, job);
+}
+
+void job_want(struct engine *engine, struct job *job)
+{
+	assert(!job->overdue_ms);
+	job->user->wanting += !job->wants_watch;
+	engine->jobs.wanting += !job->wants_watch;
+	job->wants_watch = true;
+	job_unlist(job);
 }
 
 void job_destroy(struct engine *engine, struct job *job)

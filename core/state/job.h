@@ -26,6 +26,10 @@ struct user;
  * users. */
 #define JOB_DECLARED UINT32_MAX
 
+/* The most records that have job::wants_watch, for all users together. Beyond that, the record JOB_OVERFLOW stands
+ * for all further jobs whose watch is refused. Old logs are replayed with this value, so never change it. */
+#define JOBS_WANTING_MAX 1024
+
 /* The letters in job_past::runs, for a run that succeeded, failed, or reported no exit code or signal. */
 #define RUN_SUCCEEDED 's'
 #define RUN_FAILED 'f'
@@ -34,7 +38,7 @@ struct user;
 /* The record of a job. Its points in time are in milliseconds since 1970, and 0 stands for never. */
 struct job {
 	struct tree_node by_key;
-	/* Links in the lists jobs::unwatched and user::unwatched. A job that has `overdue=` is in neither list. */
+	/* Links in the lists jobs::unwatched and user::unwatched. A job that has or wants a watch is in neither list. */
 	struct list of_all, of_user;
 	struct user *user;
 	/* The longest time that the job may go without a success; 0 if the job is not watched. */
@@ -44,6 +48,9 @@ struct job {
 	/* If a declaration sets this job's `overdue=`, only grants with at least this token count as runs. 0 for any
 	 * other job. */
 	uint64_t first_token;
+	/* True if the job has asked for a watch, and has none because of the limit max_jobs. Such a record does not count
+	 * towards that limit, and is never evicted and never expires, since it is the only sign of the missing watch. */
+	bool wants_watch;
 	struct job_past past;
 	struct {
 		int64_t ended_ms;
@@ -58,9 +65,9 @@ struct job {
 
 struct jobs {
 	struct tree by_key; /* all struct job, sorted by name and then by uid */
-	/* The jobs that have no `overdue=`, in the order of their last runs. */
+	/* The jobs that neither have nor want a watch, in the order of their last runs. */
 	struct list unwatched;
-	uint32_t watches;
+	uint32_t watches, wanting; /* the numbers of jobs that have a watch, and that want one */
 	/* Number of failed runs of watched jobs so far. See engine_alarms(). */
 	uint64_t alarms;
 	/* The record that job_reserve() has allocated in advance, or NULL; freed with the table. */
@@ -68,6 +75,7 @@ struct jobs {
 	/* The members below copy the settings as of the last log line that was applied. engine::settings may be newer. */
 	bool kept;      /* true if the rules version is 5 or later, so that job records are kept */
 	bool version_6; /* true if the rules version is 6 or later */
+	bool version_7; /* true if the rules version is 7 or later */
 	uint32_t user_max, total_max;
 };
 
@@ -120,8 +128,9 @@ bool job_is_stale(const struct job *job, int64_t now_ms);
 bool job_has_room(const struct engine *engine, uint32_t uid);
 
 /* Makes room for `newest`, the job record that was just added. Removes expired records, and then the oldest unwatched
- * jobs while the limit max_jobs is exceeded. job_has_room() must be true. */
-void jobs_evict(struct engine *engine, const struct job *newest, int64_t now_ms);
+ * jobs while the limit max_jobs is exceeded. `watched` says that `newest` is about to get a watch. job_has_room() must be
+ * true. */
+void jobs_evict(struct engine *engine, const struct job *newest, bool watched, int64_t now_ms);
 
 /* Returns an empty job record that is not in the table. Pass it to job_enter() or to free(3). Returns NULL if there is no
  * memory. */
@@ -138,12 +147,19 @@ struct job *job_declare(struct engine *engine, const char *name, uint64_t first_
  * yet. */
 void job_enter(struct engine *engine, struct job *job, struct user *user);
 
-/* Marks a job as the most recently run, so that its record is evicted last. Does nothing to a watched job, which is
- * never evicted. */
+/* Adds an empty record to the table as job_enter() does, and returns it. Returns NULL if there is no memory. */
+struct job *job_create(struct engine *engine, const char *name, uint32_t uid);
+
+/* Marks a job as the most recently run, so that its record is evicted last. Does nothing to a job that has or wants
+ * a watch, which is never evicted. */
 void job_touch(struct engine *engine, struct job *job);
 
-/* Sets job::overdue_ms, the longest time that the job may go without a success. With 0 the job is no longer watched. */
+/* Sets job::overdue_ms, the longest time that the job may go without a success. With 0 the job is no longer watched.
+ * Clears job::wants_watch. */
 void job_watch(struct engine *engine, struct job *job, uint64_t overdue_ms);
+
+/* Sets job::wants_watch of a job that has no watch. */
+void job_want(struct engine *engine, struct job *job);
 
 /* Removes and frees a record. */
 void job_destroy(struct engine *engine, struct job *job);

@@ -19,6 +19,7 @@ struct user {
 	uint32_t excused[LIMITS]; /* the part of `has` that does not count, see node_excuse() */
 	uint32_t links;           /* names of the user's files, beyond the first of each */
 	uint32_t watches;         /* the part of LIMIT_JOBS that has a watch */
+	uint32_t wanting;         /* the part that has job::wants_watch */
 	struct list unwatched;    /* of struct job: the rest, in the order of their last runs */
 };
 

@@ -231,7 +231,7 @@ const struct option_def option_defs[] = {
 	{"max_waiters", "waiters for locks, leases and locks on files", COUNT(WAITERS, "16384")},
 	{"max_leases", "leases, and cooldowns (the pauses of --every)", COUNT(LEASES, "1024")},
 	{"max_freezes", "freezes", COUNT(FREEZES, "1024")},
-	{"max_jobs", "jobs that are remembered for lokt jobs", COUNT(JOBS, "256")},
+	{"max_jobs", "jobs that are remembered for lokt jobs", COUNT(JOBS, "4096")},
 	{"max_names", "names that are held, waited for or in a cooldown", COUNT(NAMES, "32768")},
 	{"max_readers", "open readers of the file audit", COUNT(READERS, "64")},
 	{"max_views", "KiB of open status files and directories", COUNT(VIEWS, "65536")},

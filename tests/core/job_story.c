@@ -247,10 +247,92 @@ static void the_oldest_record_makes_room_but_never_a_watch(void)
 	runs(w, "bob", "e+f", SUCCESS);
 	check_names(w, "a d e f ");
 	runs(w, "carol", "g+h+i+j@overdue=1h", SUCCESS);
-	check_names(w, "a g h i ");
+	check_names(w, "a g h i j "); /* j only wants a watch */
 	CHECK(got(w, opens(w, "bob", "k@overdue=1h"), OK));
 	runs(w, "root", "r@overdue=1h", SUCCESS);
-	check_names(w, "a g h i r ");
+	check_names(w, "a g h i j k r ");
+	world_destroy(w);
+}
+
+#define WANTS "\"wants_watch\":true"
+
+/* Runs the jobs `prefix`0, `prefix`1 and so on once each, with `options` after each name. */
+static void many_run(struct world *w, const char *who, char prefix, int count, const char *options)
+{
+	char spec[64];
+
+	for (int i = 0; i < count; i++) {
+		snprintf(spec, sizeof(spec), "%c%d%s", prefix, i, options);
+		runs(w, who, spec, SUCCESS);
+	}
+}
+
+static void a_refused_watch_is_remembered_until_it_is_set(void)
+{
+	struct world *w = world_limited(LIMIT_JOBS, 2, 8);
+
+	runs(w, "alice", "a+b+c+d@overdue=1h", FAILURE);
+	CHECK(!shows(w, "b", WANTS) && shows(w, "c", WANTS) && shows(w, "d", WANTS));
+	CHECK(got(w, forgets(w, "alice", "a"), OK));
+	wall_jumps(w, 40 * (int64_t)DAY);
+	many_run(w, "alice", 'u', 3, "");
+	runs(w, "alice", "d", SUCCESS);
+	world_restart(w, true, true);
+	world_restart(w, true, true); /* from a checkpoint */
+	check_names(w, "b c d u2 ");
+	CHECK(shows(w, "c", WANTS) && shows(w, "d", WANTS));
+	closes_id(w, opens(w, "alice", "c@overdue=1h"));
+	CHECK(!shows(w, "c", WANTS) && shows(w, "c", "\"trouble\":true"));
+	CHECK(got(w, forgets(w, "alice", "d"), OK));
+	CHECK(!shows(w, NULL, WANTS));
+	world_destroy(w);
+}
+
+static void one_record_stands_for_too_many_refused_watches(void)
+{
+	struct world *w = world_limited(LIMIT_JOBS, 1, 1);
+
+	many_run(w, "alice", 'w', 1 + 1024, "@overdue=1h");
+	CHECK(shows(w, "w1024", WANTS) && !shows(w, "lokt.more-jobs", WANTS));
+	many_run(w, "bob", 'x', 2, "@overdue=1h");
+	world_restart(w, true, true);
+	world_restart(w, true, true); /* from a checkpoint */
+	CHECK(shows(w, "lokt.more-jobs", WANTS) && !shows(w, "x0", WANTS));
+	CHECK(got(w, forgets(w, "bob", "lokt.more-jobs"), ERR_PERMISSION));
+	CHECK(got(w, forgets(w, "root", "lokt.more-jobs"), OK));
+	world_destroy(w);
+}
+
+static void the_default_gives_its_room_only_to_watches(void)
+{
+	static const char *const others[] = {"bob", "carol", "dave", "erin"};
+	struct world *w = world_limited(LIMIT_JOBS, 4096, 16384);
+
+	many_run(w, "alice", 'u', 257, "");
+	many_run(w, "alice", 'w', 300, "@overdue=1h");
+	CHECK(!shows(w, "u0", "runs") && shows(w, "u1", "runs") && !shows(w, NULL, WANTS));
+	for (int i = 0; i < 4; i++)
+		many_run(w, others[i], 'o', i < 3 ? 256 : 1, "");
+	CHECK(!shows(w, "u1", "runs") && shows(w, "u2", "runs"));
+	world_destroy(w);
+
+	w = world_limited(LIMIT_JOBS, 1000, 4000);
+	many_run(w, "alice", 'u', 300, "");
+	CHECK(shows(w, "u0", "runs"));
+	world_destroy(w);
+}
+
+static void version_6_keeps_its_limits(void)
+{
+	struct world *w = world_limited(LIMIT_JOBS, 4096, 1);
+
+	w->settings.rules = 6;
+	world_configure(w);
+	many_run(w, "root", 'u', 300, "");
+	CHECK(shows(w, "u0", "runs"));
+	runs(w, "root", "a@overdue=1h", SUCCESS);
+	runs(w, "alice", "b+c@overdue=1h", FAILURE);
+	CHECK(!shows(w, NULL, WANTS) && !log_has(w, "\"event\":\"watch\",\"names\""));
 	world_destroy(w);
 }
 
@@ -369,6 +451,13 @@ int main(void)
 			a_record_without_a_watch_goes_after_30_days},
 		{"the oldest record makes room, but never a watch",
 			the_oldest_record_makes_room_but_never_a_watch},
+		{"a refused watch is remembered until it is set",
+			a_refused_watch_is_remembered_until_it_is_set},
+		{"one record stands for too many refused watches",
+			one_record_stands_for_too_many_refused_watches},
+		{"the default gives its room only to watches",
+			the_default_gives_its_room_only_to_watches},
+		{"version 6 keeps its limits", version_6_keeps_its_limits},
 		{"a user forgets only own records", a_user_forgets_only_own_records},
 		{"records follow the log when it fails", records_follow_the_log_when_it_fails},
 		{"a waiter sets its watch again after a crash",

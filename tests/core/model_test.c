@@ -123,6 +123,7 @@ static void check_jobs(const struct world *w, const struct model *model)
 		CHECK_EQUAL(job->past.failures, m->failures);
 		CHECK_EQUAL(job->past.success_ms, m->success_ms);
 		CHECK_EQUAL(job->overdue_ms, m->overdue_ms);
+		CHECK_EQUAL(job->wants_watch, m->wants);
 		CHECK_EQUAL(job->changed_ms, m->changed_ms);
 		CHECK_EQUAL(job->past.failed_ms, m->failed_ms);
 		if (m->overdue_ms && m->failed_ms && !m->acked)

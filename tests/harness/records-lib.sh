@@ -40,3 +40,12 @@ remembered() {
 is_overdue() {
 	wait_until 5 grep -q '"overdue":true' "$M/jobs/$1" || fail "$1 is not overdue: $(<"$M/jobs/$1")"
 }
+
+# watches_set COUNT: asks for a watch on each of the jobs w1 to wCOUNT.
+watches_set() {
+	local i
+	for ((i = 1; i <= $1; i++)); do
+		: <"$L/w$i@overdue=1h" || fail "w$i does not run"
+	done
+	settled
+}

@@ -275,15 +275,20 @@ struct session *session_begin(struct machine *machine, const struct batch *batch
 	return session;
 }
 
-/* Sets max_jobs to its default when the cluster rises to version 5 of the rules. This takes a separate audit line,
- * because an older host, which does not know max_jobs, still writes the line for the rise and must get the same bytes
- * (rule "jobs" in ../README.md). */
-static void max_jobs_begin(struct machine *machine)
+/* Gives max_jobs the default of the version that the rules have just risen to, unless a host has chosen another value
+ * than the earlier default. Rules without records of jobs had no value. This takes a separate audit line, because an
+ * older host still writes the line for the rise and must get the same bytes (rule "jobs" in ../README.md). */
+static void max_jobs_raise(struct machine *machine, bool had_jobs)
 {
 	struct settings settings = *hosts_settings(machine->engine);
+	uint32_t *user = &settings.limits.user[LIMIT_JOBS];
+	uint32_t *total = &settings.limits.total[LIMIT_JOBS];
+	const bool more = rules_of(machine)->more_watches;
 
-	settings.limits.user[LIMIT_JOBS] = JOBS_OF_USER;
-	settings.limits.total[LIMIT_JOBS] = JOBS_OF_ALL;
+	if (had_jobs && !(more && *user == JOBS_OF_USER && *total == JOBS_OF_ALL))
+		return;
+	*user = more ? WATCHES_OF_USER : JOBS_OF_USER;
+	*total = more ? WATCHES_OF_ALL : JOBS_OF_ALL;
 	machine_step(machine, &(struct event){.kind = EVENT_SETTINGS, .settings = &settings});
 }
 
@@ -292,7 +297,7 @@ static void max_jobs_begin(struct machine *machine)
 void rules_raise(struct machine *machine)
 {
 	struct settings settings = *hosts_settings(machine->engine);
-	const bool had_jobs = rules_of(machine)->jobs;
+	const struct rules *before = rules_of(machine);
 	uint32_t known = UINT32_MAX;
 
 	sessions_each(session, machine) {
@@ -306,6 +311,7 @@ void rules_raise(struct machine *machine)
 	settings.rules = known;
 	machine_step(machine, &(struct event){.kind = EVENT_SETTINGS, .settings = &settings});
 	unmeasured_note(machine); /* the older rules may have missed an outage */
-	if (machine->configured && rules_of(machine)->jobs && !had_jobs)
-		max_jobs_begin(machine); /* a new cluster gets all limits from its first host */
+	/* A new cluster gets all limits from its first host. */
+	if (machine->configured && rules_of(machine)->jobs && !before->more_watches)
+		max_jobs_raise(machine, before->jobs);
 }

@@ -17,6 +17,7 @@
 
 #define MODEL_JOBS_OF_USER 4
 #define MODEL_JOBS_OF_ALL 18
+#define MODEL_MEMORIES 64 /* enough for a record of each name and user */
 
 #define NEVER UINT64_MAX
 
@@ -70,9 +71,10 @@ struct model {
 		uint32_t failures;
 		uint64_t overdue_ms;
 		int64_t success_ms, changed_ms;
-		int64_t failed_ms; /* of the last run since a success that is trouble */
-		bool acked;        /* a person has answered that run */
-	} memories[MODEL_JOBS_OF_ALL + MODEL_JOBS_OF_USER]; /* in the order of their last runs */
+		int64_t failed_ms;  /* of the last run since a success that is trouble */
+		bool acked;         /* a person has answered that run */
+		bool wants;         /* it has asked for a watch, and there was no room */
+	} memories[MODEL_MEMORIES]; /* in the order of their last runs */
 	int n_memories, evictions;
 	int64_t epoch_ms;          /* the time of day at which the clocks began */
 	uint64_t now, slept, arms; /* milliseconds; CLOCK_BOOTTIME is the sum */

@@ -1,4 +1,5 @@
 /* Keeps the job records of the naive model that predicts the engine's answers. See model.h. */
+#include <assert.h>
 #include <string.h>
 
 #include "deed.h"
@@ -24,13 +25,14 @@ static void memory_remove(struct model *model, struct memory *memory)
 	memmove(memory, memory + 1, (size_t)(end - memory) * sizeof(*memory));
 }
 
-/* Counts the records of a user, or with NULL of all. */
+/* Counts the records of a user, or with NULL of all. Those that want a watch do not count. */
 static int memories_count(const struct model *model, const char *who, bool watched_only)
 {
 	int count = 0;
 
 	for (const struct memory *m = model->memories; m < model->memories + model->n_memories; m++)
-		count += (!who || same_user(m->who, who)) && (m->overdue_ms || !watched_only);
+		count += (!who || same_user(m->who, who)) && !m->wants &&
+			(m->overdue_ms || !watched_only);
 	return count;
 }
 
@@ -44,10 +46,20 @@ static void oldest_remove(struct model *model, const char *who)
 {
 	struct memory *oldest = model->memories;
 
-	while (oldest->overdue_ms || (who && !same_user(oldest->who, who)))
+	while (oldest->overdue_ms || oldest->wants || (who && !same_user(oldest->who, who)))
 		oldest++;
 	memory_remove(model, oldest);
 	model->evictions++;
+}
+
+static struct memory *memory_append(struct model *model, int name, const char *who)
+{
+	assert(model->n_memories < MODEL_MEMORIES);
+	struct memory *memory = &model->memories[model->n_memories++];
+
+	*memory = (struct memory){.name = name};
+	strcpy(memory->who, who);
+	return memory;
 }
 
 static struct memory *memory_add(struct model *model, int name, const char *who)
@@ -56,13 +68,9 @@ static struct memory *memory_add(struct model *model, int name, const char *who)
 		return NULL;
 	while (memories_count(model, who, false) >= MODEL_JOBS_OF_USER)
 		oldest_remove(model, who);
-	while (!same_user(who, "root") && model->n_memories >= MODEL_JOBS_OF_ALL)
+	while (!same_user(who, "root") && memories_count(model, NULL, false) >= MODEL_JOBS_OF_ALL)
 		oldest_remove(model, NULL);
-	struct memory *memory = &model->memories[model->n_memories++];
-
-	*memory = (struct memory){.name = name};
-	strcpy(memory->who, who);
-	return memory;
+	return memory_append(model, name, who);
 }
 
 static void success_note(struct memory *memory, const struct asker *asker, int64_t now_ms)
@@ -146,8 +154,10 @@ void model_watch(struct model *model, const struct asker *asker)
 
 		if (!memory)
 			memory = memory_add(model, name, asker->who);
-		if (!memory || memory->overdue_ms == asker->asked.overdue_ms ||
-			(!memory->overdue_ms && !has_room(model, asker->who)))
+		if (!memory)
+			memory = memory_append(model, name, asker->who);
+		memory->wants = !memory->overdue_ms && !has_room(model, asker->who);
+		if (memory->wants || memory->overdue_ms == asker->asked.overdue_ms)
 			continue;
 		memory->overdue_ms = asker->asked.overdue_ms;
 		if (!memory->changed_ms)

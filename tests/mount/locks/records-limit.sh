@@ -13,13 +13,15 @@ done
 same "the record with the oldest run goes" "a, b, d" "$(remembered)"
 run e+f@overdue=1h
 same "watches replace the others" "a, e, f" "$(remembered)"
-run g@overdue=1h "exit 1"
+run h "exit 1"
 same "a job without room runs, and leaves no record" "a, e, f" "$(remembered)"
+run g@overdue=1h "exit 1"
+same "unless it wants a watch" "true null f" "$(record g '.wants_watch, .watch, .runs')"
 run a@overdue=2h
 same "a watch can still change" 7200000 "$(record a .watch.overdue_ms)"
 rm "$M/jobs/e"
 run g@overdue=1h
-same "rm makes room" "a, f, g" "$(remembered)"
+same "rm makes room" "null 3600000" "$(record g '.wants_watch, .watch.overdue_ms')"
 
 lokt_stop
 lokt_start max_jobs=1

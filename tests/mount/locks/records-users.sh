@@ -51,4 +51,5 @@ run_as "$ada" a+a2@overdue=1h
 run_as "$bob" b+b2@overdue=1h
 run_as "$carol" c@overdue=1h
 run root@overdue=1h
-same "the limit of a user, and the total, which does not bind root" "a, b, b2, late, root" "$(remembered)"
+same "the limit of a user, and the total, which does not bind root" "a b b2 late root" \
+	"$(jq -r '.jobs[] | select(.watch).name' "$M/jobs.json" | xargs)"

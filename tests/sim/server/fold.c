@@ -10,6 +10,7 @@
 #define RUNS 16         /* that a record keeps */
 #define FIRST_RULES 5   /* that have records */
 #define TROUBLE_RULES 6 /* that have marks, early outcomes and acknowledgements */
+#define WANT_RULES 7    /* that remember a refused watch */
 #define ANYBODY UINT_MAX
 
 #define jobs_each(each, fold)                                                                      \
@@ -23,6 +24,11 @@ static bool is_of(const struct folded *job, unsigned uid)
 static bool is_watched(const struct folded *job)
 {
 	return job && job->is[FIELD_OVERDUE][0];
+}
+
+static bool wants_watch(const struct folded *job)
+{
+	return job && job->is[FIELD_WANTS][0];
 }
 
 struct folded *fold_find(struct fold *fold, const char *name, unsigned uid)
@@ -43,11 +49,11 @@ static unsigned jobs_count(struct fold *fold, unsigned uid, bool only_watched)
 	unsigned count = 0;
 
 	jobs_each(job, fold)
-		count += is_of(job, uid) && (!only_watched || is_watched(job));
+		count += is_of(job, uid) && !wants_watch(job) && (!only_watched || is_watched(job));
 	return count;
 }
 
-static bool has_room(struct fold *fold, unsigned uid)
+bool fold_has_room(struct fold *fold, unsigned uid)
 {
 	return jobs_count(fold, uid, true) < fold->user_max &&
 		(uid == 0 || jobs_count(fold, ANYBODY, true) < fold->total_max);
@@ -58,7 +64,7 @@ bool fold_watches(struct fold *fold, const char *name, unsigned uid, unsigned lo
 	const struct folded *job = fold_find(fold, name, uid);
 
 	if (!is_watched(job))
-		return !has_room(fold, uid);
+		return !fold_has_room(fold, uid) && (fold->rules < WANT_RULES || wants_watch(job));
 	return !overdue_ms || strtoull(job->is[FIELD_OVERDUE], NULL, 10) == overdue_ms;
 }
 
@@ -74,11 +80,21 @@ static struct folded *job_append(struct fold *fold, struct folded job)
 	return &fold->jobs[fold->n_jobs++];
 }
 
+static struct folded *job_add(struct fold *fold, const char *name, unsigned uid)
+{
+	struct folded fresh = {0};
+
+	strcpy(fresh.is[FIELD_NAME], name);
+	snprintf(fresh.is[FIELD_UID], FOLD_VALUE, "%u", uid);
+	strcpy(fresh.is[FIELD_FAILURES], "0");
+	return job_append(fold, fresh);
+}
+
 /* Removes the oldest records without a watch, until one more fits. */
 static void room_make(struct fold *fold, unsigned uid, unsigned long most)
 {
 	for (struct folded *job = fold->jobs; jobs_count(fold, uid, false) >= most;)
-		if (is_of(job, uid) && !is_watched(job))
+		if (is_of(job, uid) && !is_watched(job) && !wants_watch(job))
 			job_remove(fold, job);
 		else
 			job++;
@@ -87,17 +103,14 @@ static void room_make(struct fold *fold, unsigned uid, unsigned long most)
 /* Returns the record of a job. Begins one if there is none, or returns NULL without room. */
 static struct folded *job_begin(struct fold *fold, const char *name, unsigned uid)
 {
-	struct folded *job = fold_find(fold, name, uid), fresh = {0};
+	struct folded *job = fold_find(fold, name, uid);
 
-	if (job || !has_room(fold, uid))
+	if (job || !fold_has_room(fold, uid))
 		return job;
 	room_make(fold, uid, fold->user_max);
 	if (uid != 0)
 		room_make(fold, ANYBODY, fold->total_max);
-	strcpy(fresh.is[FIELD_NAME], name);
-	snprintf(fresh.is[FIELD_UID], FOLD_VALUE, "%u", uid);
-	strcpy(fresh.is[FIELD_FAILURES], "0");
-	return job_append(fold, fresh);
+	return job_add(fold, name, uid);
 }
 
 bool fold_is_acked(const struct folded *job, const char *ts)
@@ -300,6 +313,11 @@ static void watch_fold(struct fold *fold, struct json line, unsigned uid)
 			continue;
 		struct folded *job = job_begin(fold, name, uid);
 
+		if (!is_watched(job) && !fold_has_room(fold, uid)) {
+			strcpy((job ? job : job_add(fold, name, uid))->is[FIELD_WANTS], "true");
+			continue;
+		}
+		job->is[FIELD_WANTS][0] = '\0';
 		if (!fold_is_acked(job, ts))
 			ack_end(job);
 		json_value(line, "overdue_ms", job->is[FIELD_OVERDUE]);

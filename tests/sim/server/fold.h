@@ -34,6 +34,7 @@ enum field {
 	FIELD_CHANGED,
 	FIELD_REFUSED,
 	FIELD_REFUSAL,
+	FIELD_WANTS,
 	FIELD_FAILED,
 	FIELD_ACKED,
 	FIELD_ACKER,
@@ -86,8 +87,12 @@ struct folded *fold_find(struct fold *fold, const char *name, unsigned uid);
 /* Returns true if any user has a job record called `name`. */
 bool fold_has_name(struct fold *fold, const char *name);
 
+/* Returns true if the limit max_jobs allows the user `uid` one more watch. */
+bool fold_has_room(struct fold *fold, unsigned uid);
+
 /* Returns true if a request to watch this job would change nothing. Either the job is already watched with the time
- * `overdue_ms` (0 matches any time), or it is unwatched and the limit max_jobs is reached. */
+ * `overdue_ms` (0 matches any time), or it is unwatched and the limit max_jobs is reached. From rules version 7 on, its
+ * record must then say that it wants a watch. */
 bool fold_watches(struct fold *fold, const char *name, unsigned uid, unsigned long long overdue_ms);
 
 /* Returns true if a user has acknowledged the trouble of `job`, and that acknowledgement is still valid at the timestamp

@@ -28,6 +28,7 @@ static const char *const keys[FIELDS][FORMS] = {
 	[FIELD_CHANGED] = {"changed_ts", "since"},
 	[FIELD_REFUSED] = {"refused_ts", "refused"},
 	[FIELD_REFUSAL] = {"refusal", "refusal"},
+	[FIELD_WANTS] = {"wants_watch", "wants_watch"},
 	[FIELD_FAILED] = {"failed_ts", "failed_ts"},
 	[FIELD_ACKED] = {"acked_ts", "acked_ts"},
 	[FIELD_ACKER] = {"acked_uid", "acked_uid"},
@@ -157,6 +158,8 @@ static struct folded job_read(struct json whole, struct json object, enum form f
 		return job;
 	if (!job.is[FIELD_FAILURES][0])
 		strcpy(job.is[FIELD_FAILURES], "0");
+	if (job.is[FIELD_WANTS][0])
+		strcpy(job.is[FIELD_WANTS], "true");
 	if (!job.is[FIELD_HOST][0])
 		json_value(whole, "host", job.is[FIELD_HOST]);
 	for (enum field field = FIELD_ENDED; !job.is[FIELD_RUNS][0] && field <= FIELD_HOST; field++)

@@ -117,6 +117,18 @@ static void holds_warn(const struct transfer_mount *transfer)
 			holds, holds == 1 ? " is" : "s are", advice_lokt());
 }
 
+static void wants_warn(const struct transfer_mount *transfer)
+{
+	bool wants = false;
+
+	json_each(record, transfer->jobs, "jobs")
+		wants |= json_true(record, "wants_watch");
+	if (wants)
+		say("the jobs that max_jobs has left without a watch are not exported; "
+		    "to list them: %s jobs --trouble",
+			advice_lokt());
+}
+
 int export_main(int argc, char **argv)
 {
 	const char *where = NULL;
@@ -150,8 +162,10 @@ int export_main(int argc, char **argv)
 		code = archive_fill(&transfer, &archive) && archive_seal(&archive, &text)
 			? text_print(&text)
 			: CODE_ERROR;
-	if (code == CODE_OK)
+	if (code == CODE_OK) {
 		holds_warn(&transfer);
+		wants_warn(&transfer);
+	}
 	text_finish(&text);
 	archive_finish(&archive);
 	transfer_mount_close(&transfer);
