@@ -68,7 +68,7 @@ lokt: now watching leased, so lokt jobs will report it if it ever fails, or goes
 lokt: to record a success, release the lease with: lokt unlock leased --exit 0 --owner me
 lokt: to stop watching it: lokt jobs --forget leased" "$(screen | grep ^lokt:)"
 
-# ---- a terminal learns that a run counts for a watch that it lacks or changes ----
+# ---- a terminal learns whether a command is a run, if it lacks the job's watch or changes it ----
 code 0 guard new -- true
 silent
 shows 140x20 bash -c '"$0" guard new -- echo lacks && "$0" guard other+new --overdue-after 8d -q -- true &&
@@ -76,7 +76,7 @@ shows 140x20 bash -c '"$0" guard new -- echo lacks && "$0" guard other+new --ove
 	"$0" guard other -- true && "$0" guard new -q -- true &&
 	"$0" lock new --owner me >/dev/null && "$0" guard new --owner me --under-lease -- true' "$LOKT"
 sees '^code 0'
-same "the hints" "lokt: new is a watched job, so the result of this command is recorded as a run of that job; give any other job its own name
+same "the hints" "lokt: new is a watched job; without --overdue-after this command only uses its lock, and is no run of the job
 lacks
 lokt: changing the watch of new from 8 d to 26 h
 lokt: new is a watched job, so the result of this command is recorded as a run of that job; give any other job its own name
