@@ -21,10 +21,13 @@ programs_install() {
 	check "the install" install -t "$T/bin" "$1"/{lokt,loktfs}
 }
 
-# follow CODE TEXT [SED]: $who runs the page's block with this text for the mount $M, in the directory $work.
+# follow CODE TEXT [SED]: $who runs the page's block with this text for the mount $M, in the directory $work. It adds
+# the option that the page gives for a mount with many $watches.
 follow() {
+	local more=
+	((watches < 256)) || more=max_jobs=4096,
 	"$MANUAL" block lokt-upgrading.7 "$2" >recipe || fail "the manual has no block with $2"
-	$who "$1" sh -ec "cd $work; $(sed "s, --boot,,; s,/mnt/lokt,$M,; s|/var/lib/lokt-back|$back|; ${3-}" recipe)"
+	$who "$1" sh -ec "cd $work; $(sed "s, --boot,,; s,/mnt/lokt,$M,; s|state=/var/lib/lokt-back|${more}state=$back|; ${3-}" recipe)"
 }
 
 # kept: prints all that must arrive.
@@ -40,6 +43,8 @@ state_make() {
 	$who 0 bash -c "$(declare -f furnish); fail() { exit 1; }; M=$M L=$M/locks; furnish"
 	$who 0 lokt declare --mount "$M" render --slots 4 --everyone
 	$who 1 lokt guard --mount "$M" backup --overdue-after 26h -- false
+	$who 0 lokt lock --mount "$M" backup 1h # no run of that job
+	$who 0 bash -c 'for ((i = 0; i < $1; i++)); do : <"$0/locks/w$i@overdue=26h"; done' "$M" "$watches"
 	$who 0 lokt guard --mount "$M" token -- printenv LOKT_TOKEN
 	last_token=$(<"$T/said")
 	before=$(kept)
@@ -112,10 +117,10 @@ cluster() {
 }
 
 if [ "$GOING_BACK" = cluster ]; then
-	cluster
+	watches=300 cluster
 else
 	# A mount point below /tmp would get no links.
 	mkdir /mnt/home && chown --reference "$T/home" /mnt/home
-	single at_home /mnt/home/lokt "$T/home/lokt-back" "$T/home"
-	single as_root /mnt/lokt /var/lib/lokt-back "$T"
+	watches=0 single at_home /mnt/home/lokt "$T/home/lokt-back" "$T/home"
+	watches=300 single as_root /mnt/lokt /var/lib/lokt-back "$T"
 fi

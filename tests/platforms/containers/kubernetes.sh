@@ -104,7 +104,7 @@ for pid in $before; do
 	check "both replicas keep their processes" kill -0 "$pid"
 done
 
-# ---- a plain rollback takes effect or stops the rollout, and the job notices neither ----
+# ---- a plain rollback stops the rollout, and the job does not notice ----
 
 # Prints the exit code of the old image's update, once it has one.
 update_code() {
@@ -113,17 +113,14 @@ update_code() {
 }
 check "the rollback" kubectl -n lokt rollout undo daemonset/loktfs-update
 await "the old image's update" update_code
-# The release can take over only as long as this tree stores nothing that it cannot read.
-if [ "$(update_code)" = 0 ]; then
-	check "the release serves again" serves "$version"
-else
-	check "the new version stays" serves "${IMAGE#*:}"
-	refute "the rollout ends" kubectl -n lokt rollout status daemonset/loktfs-update --timeout 5s
-	await "the reason" eval 'kubectl -n lokt logs -l app=loktfs-update -c update | grep "not upgraded"'
-fi
+# The release cannot read this tree's log format, and does not know its cluster rules.
+same "the exit code of that update" 1 "$(update_code)"
+check "the new version stays" serves "${IMAGE#*:}"
+refute "the rollout ends" kubectl -n lokt rollout status daemonset/loktfs-update --timeout 5s
+await "the reason" eval 'kubectl -n lokt logs -l app=loktfs-update -c update | grep "not upgraded"'
 apply "${IMAGE#*:}" "$options" $alone
 update_await
-check "the new version serves again" serves "${IMAGE#*:}"
+check "the new version still serves" serves "${IMAGE#*:}"
 same "the hold after the rollback" "$token" "$(jq .holder.token $N/status/worker.json)"
 for pid in $before; do
 	check "both replicas keep their processes" kill -0 "$pid"
