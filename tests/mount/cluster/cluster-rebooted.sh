@@ -4,6 +4,7 @@
 # daemon, and another machine with the same name, raise no such alarm.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
+need script
 own_mounts
 
 # boot: the next daemon starts in a new boot.
@@ -92,6 +93,10 @@ code 2 guard nightly --try -- true
 told "its host has rebooted"
 code 0 status nightly
 told "its host has rebooted"
+code 0 top
+check "the row of top" grep -E '^nightly +lost ' said
+script -qec "$LOKT status" /dev/null </dev/null >said
+check "the status table on a terminal" grep -aE 'nightly.*  .*lost.*  ' said
 
 on a
 token=$(status nightly .holder.token)

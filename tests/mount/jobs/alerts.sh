@@ -24,7 +24,7 @@ life() {
 	code 0 guard service -- sh -c 'trap "exit 0" TERM; kill $PPID; while :; do sleep 0.05; done'
 	code 2 last service
 	sample "$1stopped"
-	code 1 guard backup -- false
+	code 1 guard backup --overdue-after 26h -- false
 	sample "$1bad" '^lokt_job_trouble.* 1'
 }
 

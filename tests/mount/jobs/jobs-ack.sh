@@ -34,7 +34,7 @@ code 0 audit billing
 check "the line of the log" grep -q "ack .* the trouble of " said
 code 0 jobs --ack billing --user "$me"
 same "a second time" "billing ($me) is not in trouble" "$(<said)"
-code 1 guard billing -- false
+code 1 guard billing --overdue-after 1h -- false
 code 2 jobs --trouble
 code 3 jobs --ack missing billing
 code 0 jobs --trouble

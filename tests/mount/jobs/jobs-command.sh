@@ -39,7 +39,7 @@ row 'good ok \. [0-9]+[sm] ago due in (1h|5[0-9]m)'
 
 # ---- failures and the present ----
 code 0 guard billing --overdue-after 1h -- true
-code 3 guard billing -- sh -c 'exit 3'
+code 3 guard billing --overdue-after 1h -- sh -c 'exit 3'
 code 137 guard killed --overdue-after 1h -- sh -c 'kill -KILL $$'
 code 0 lock deploy 1h --owner ci-41
 queue waiter deploy
@@ -108,6 +108,9 @@ row 'absent overdue [0-9]+[sm] never never started'
 same "the causes" "overdue:skipped overdue:cooldown overdue:running overdue:not-started excused:null" \
 	"$(causes blocked cooling hangs stopped paused)"
 queue waiter blocked
+same "a waiter that only uses the lock" overdue:skipped "$(causes blocked)"
+die KILL "$waiter"
+queue waiter blocked@overdue=1ms
 same "a job that waits" overdue:waiting "$(causes blocked)"
 die KILL "$waiter"
 code 0 unfreeze paused
@@ -121,7 +124,7 @@ still() { # NAME CAUSE COMMAND…: after the command, the job is overdue for tha
 	[ "$(causes "$1")" = "overdue:$2" ]
 }
 check "runs that fail" wait_until 10 still failing failing "$LOKT" guard failing --overdue-after 2s -- false
-check "runs without an outcome" wait_until 10 still forgetful untold sh -c '"$0" lock forgetful --reenter && "$0" unlock forgetful' "$LOKT"
+check "runs without an outcome" wait_until 10 still forgetful untold sh -c '"$0" lock forgetful --reenter --overdue-after 2s && "$0" unlock forgetful' "$LOKT"
 
 # ---- a terminal of 80 columns keeps long names and the causes whole ----
 for _ in {1..16}; do

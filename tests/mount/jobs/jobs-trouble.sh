@@ -44,7 +44,7 @@ shows 80x24 "$LOKT" top
 sees 'trouble 3'
 sees '^billing +failed +exit 3, '
 sees '^blocked +overdue [0-9]+[sm] +skipped; maria holds it'
-code 0 guard billing -- true
+code 0 guard billing --overdue-after 1h -- true
 misses '^billing +failed'
 code 0 jobs --forget stopped
 sees 'trouble 1'

@@ -63,7 +63,7 @@ code_as "$bob" 2 why report
 refute "a stranger is not told to end the watch" grep -e --forget -e --ack "$T/said"
 
 # ---- --ack and --user ----
-code_as "$bob" 1 guard backup -- false
+code_as "$bob" 1 guard backup --overdue-after 1h -- false
 code 0 why backup
 told "lokt jobs --ack backup --user $bob"
 code_as "$carol" 4 jobs --ack backup

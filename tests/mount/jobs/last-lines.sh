@@ -58,7 +58,7 @@ same "after a success" "" "$(lines short)$(ls "$kept")"
 
 # ---- the lines stay while the job is in trouble ----
 by_hand() {
-	echo 10m >"$M/leases/short" && rm "$M/leases/short"
+	echo 10m >"$M/leases/short@overdue=1h" && rm "$M/leases/short"
 }
 logged short 'echo cause; exit 1'
 by_hand
