@@ -1,14 +1,15 @@
 #!/bin/sh
 # Sends a message whenever the names of the jobs in trouble change, or the exit code of `lokt jobs --trouble`.
 #
-#	chat-alert.sh URL FILE text       posts JSON to a hook of Slack or Mattermost
-#	chat-alert.sh URL FILE content    posts JSON to a hook of Discord
-#	chat-alert.sh - FILE              prints the message, so that cron mails it
-#	chat-alert.sh URL FILE            posts only the names and the exit code, as in "backup exit=2"
+#	chat-alert.sh HOOK FILE text       posts JSON to a hook of Slack or Mattermost
+#	chat-alert.sh HOOK FILE content    posts JSON to a hook of Discord
+#	chat-alert.sh - FILE               prints the message, so that cron mails it
+#	chat-alert.sh HOOK FILE            posts only the names and the exit code, as in "backup exit=2"
 #
+# HOOK is a file whose first line is the webhook's URL. You may give the URL itself instead, but then ps shows it to all users.
 # FILE records what was last delivered. So a hook that fails or hangs is tried again at the next start.
 usage() {
-	echo "usage: chat-alert.sh URL|- FILE [text|content]" >&2
+	echo "usage: chat-alert.sh HOOK-FILE|URL|- FILE [text|content]" >&2
 	exit 64
 }
 
@@ -16,6 +17,12 @@ usage() {
 url=$1 sent=$2 key=${3-}
 case $key in *[!A-Za-z0-9_]*) usage ;; esac
 command -v lokt >/dev/null || { echo "chat-alert.sh: lokt is not found; set PATH in the crontab" >&2 && exit 1; }
+
+# No URL begins with a dot or a slash, so such an argument names a file even if that file is missing.
+if [ -f "$1" ] || [ "${1#[./]}" != "$1" ]; then
+	url=$(head -n 1 -- "$1" | tr -d '[:space:]')
+	[ -n "$url" ] || { echo "chat-alert.sh: cannot read a URL from $1; put your webhook's URL on its first line" >&2 && exit 1; }
+fi
 
 headline() {
 	case $code in
@@ -54,9 +61,9 @@ json_escape() {
 	sed 's/[\\"]/\\&/g; $!s/$/\\n/' | tr -d '\n'
 }
 
-# post BODY [CURL-OPTION…]
+# post BODY [CURL-OPTION…]: curl reads the URL from its standard input, because ps would show an argument.
 post() {
-	curl -fsS -o /dev/null -d "$@" --max-time 20 "$url"
+	printf 'url = "%s"\n' "$(printf '%s\n' "$url" | json_escape)" | curl -fsS -o /dev/null -d "$@" --max-time 20 --config -
 }
 
 deliver() {

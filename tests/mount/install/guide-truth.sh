@@ -105,7 +105,8 @@ maintenance() {
 # message: prints what the guide's line sends without its key, if it sends anything. chat-hook.sh tests the JSON.
 message() {
 	rm -f work/sent
-	runs "$ada" chat.example 's/ text$//' >/dev/null
+	echo https://chat.example/hook >work/.chat-hook
+	runs "$ada" '.trouble text' 's/ text$//' >/dev/null
 	[ ! -e work/sent ] || cat work/sent
 }
 

@@ -28,6 +28,7 @@ follow() {
 	printf '#!/bin/sh\n' | install /dev/stdin "$home/.local/bin/curl"
 	cp "$home"/.local/bin/{curl,git} # guide-truth.sh has the real git
 	: >"$home/rows.csv"
+	echo https://chat.example/hook >"$home/.chat-hook"
 	chown -R "$1" "$home"
 	count=$(env -C "$home" -u XDG_STATE_HOME -u LOKT_OWNER -u LOKT_AGENT_ID HOME="$home" PATH="$home/.local/bin:$PATH" \
 		TMPDIR="$T" PYTHONUTF8=1 BRANCH=feature/login python3 "$lib_tree/tests/harness/helpers/transcript.py" "$guide" "${rules[@]}" \
