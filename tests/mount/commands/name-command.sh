@@ -7,10 +7,14 @@ export LOKT_MOUNT=$T/nowhere
 while IFS='|' read -r name text; do
 	same "the name of '$text'" "$name" "$("$LOKT" name "$text")"
 	same "the name of that name" "$name" "$("$LOKT" name -- "$name")"
-done <"$lib_tree/tests/promises/formats/names-1.txt"
+done < <(grep -v '|$' "$lib_tree/tests/promises/formats/names-1.txt") # the sample also has the empty text
 same "bytes that are no text" "a-b-$(printf 'a\n\377b' | sha256sum | cut -c -10)" "$("$LOKT" name $'a\n\377b')"
 code 64 name
 code 64 name my job
+code 64 name -- ''
+code 64 name ''
+told "TEXT is empty"
+code 64 guard "$("$LOKT" name '' 2>/dev/null)" -- true
 
 # Values that are the names of the new commands keep their meaning.
 lokt_start

@@ -15,7 +15,7 @@ int name_main(int argc, char **argv)
 	struct args args = {.command = "name",
 		.synopsis = "TEXT",
 		EXAMPLE("run one build of each branch at a time.",
-			"lokt guard \"$(lokt name \"${BRANCH:?}\")\" -- ./build.sh"),
+			"lokt guard \"$(lokt name \"$BRANCH\")\" -- ./build.sh"),
 		.about =
 			"Prints a valid lock name for TEXT, and needs no mount. A valid name stays as it\n"
 			"is. Any other text is sanitized, and gets a short hash to keep it distinct.\n",
@@ -29,6 +29,8 @@ int name_main(int argc, char **argv)
 		return code;
 	if (args.noperands != 1)
 		return args_refuse(&args, "it takes one TEXT; put quotes around it");
+	if (!*args.operands[0])
+		return args_refuse(&args, "TEXT is empty; check that your variable is set");
 	name_make(name, args.operands[0]);
 	puts(name);
 	return output_end(CODE_OK);

@@ -6,7 +6,7 @@ import subprocess
 from ..harness import same
 from ..outputs import Outputs
 
-PINNED = {b"feature/login": b"feature-login-df7c7aeb35", b"1.0+build5": b"1.0-build5-8597dcf02e", b"": b"e3b0c44298"}
+PINNED = {b"feature/login": b"feature-login-df7c7aeb35", b"1.0+build5": b"1.0-build5-8597dcf02e"}
 ODD = ["a--b", "a--b/", ".-.-a", "-rf", "--", "--json", "@all", "run/x", "x\n", "\xe9t\xe9", "e\u0301te\u0301", "发布"]
 
 
