@@ -135,11 +135,18 @@ check "another agent" env LOKT_AGENT_ID=agent-2 lokt lock checkout --ttl 1m
 ends 2 lokt why checkout
 ends 2 lokt lock checkout --ttl 1m
 check "names it" grep -q agent-2 said
-ends 2 lokt guard checkout --timeout 100ms -- ./deploy.sh
+guarded=$(sed -n '/^lokt guard/{s/--timeout 5m/--timeout 100ms/; s,./deploy.sh,"$@",p}' commands)
+ends 75 sh -ec "$guarded" - ./deploy.sh
+check "Lokt's message" grep -q '^lokt: .*agent-2' said
 ends 4 lokt unlock checkout
 check "says so" grep -q 'Operation not permitted' <(bash -c "$renew" 2>&1)
 check "given back" env LOKT_AGENT_ID=agent-2 lokt unlock checkout
+for code in 1 2; do
+	ends $code sh -ec "$guarded" - sh -c "exit $code"
+	same "Lokt's message when the command fails" "" "$(<said)"
+done
 check "frozen" lokt freeze checkout --ttl 1m
+ends 75 sh -ec "$guarded" - ./deploy.sh
 ends 2 lokt lock checkout --ttl 1m
 
 # ---- a script stops where a command fails ----
@@ -159,3 +166,5 @@ ends 64 lokt prime --format nothing
 ends 64 lokt prime extra
 lokt_slay
 stops "on a dead mount"
+ends 1 sh -ec "$guarded" - ./deploy.sh
+check "Lokt's message on a dead mount" grep -q '^lokt: ' said

@@ -66,8 +66,13 @@ static const char after[] =
 	"  id. Run them once, when your session begins; a subagent creates its own. If\n"
 	"  your shell forgets variables, replace `$LOKT_AGENT_ID` with the printed id in\n"
 	"  each later command. An empty id is refused.\n"
-	"- Exit 2: the lock is held or frozen; the message says by whom and until when.\n"
-	"  Do something else, or wait with `--timeout`. Do not work around it.\n"
+	"- `guard` passes its command's exit code on, and a failed test or make gives 1\n"
+	"  or 2. So keep `-E 75`: `guard` then exits with 75 if the lock is held or\n"
+	"  frozen. Any other code is the command's own, unless a message that begins\n"
+	"  with `lokt:` explains it. The codes below are Lokt's own.\n"
+	"- Exit 2, or 75 with `-E 75`: the lock is held or frozen; the message says by\n"
+	"  whom and until when. Do something else, or wait with `--timeout`. Do not work\n"
+	"  around it.\n"
 	"- Exit 3, or \"No such file\" from a renewal: your lease is gone. Someone else may\n"
 	"  have held the lock since. Take it again, and check what changed before you\n"
 	"  continue.\n"
@@ -126,7 +131,7 @@ static void block_print(const char *root)
 	puts("# See who has this checkout");
 	printf("lokt why %s\n", name);
 	puts("# Run one command under the lock");
-	printf("lokt guard %s --ttl 1m --timeout 5m --reason 'my task' -- ./deploy.sh || exit\n",
+	printf("lokt guard %s --ttl 1m --timeout 5m -E 75 --reason 'my task' -- ./deploy.sh || exit\n",
 		name);
 	puts("# Or keep it over several commands");
 	printf("lokt lock %s --owner \"$LOKT_AGENT_ID\" --ttl 10m --timeout 5m --reason 'my task' "
