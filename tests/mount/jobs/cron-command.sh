@@ -161,10 +161,20 @@ own lock:flock -n a job
 machine:update && reboot
 secret:PGPASSWORD=a job
 alert:check --trouble
+previous run:run-this-one rsync a b
+previous run:/usr/bin/killall -9 rsync 2>/dev/null; rsync a b
+previous run:killall -q -u ada ssh 'job.sh' >log 2>&1 || true; cd app && A=b nice -n 5 ./job.sh
+previous run:killall python3; sleep 5; /usr/bin/python3 job.py
 processes:alone
 processes:sh "\$HOME"/bin/alone
 processes:sh '$T/my jobs/alone'
 END
+
+for command in 'killall -HUP rsyslogd' 'killall firefox; rm -r .cache/firefox' 'killall ssh; ssh-add' 'job; killall job' \
+	'job && killall player && player' 'job --not run-this-one a'; do
+	convert "@daily $command"
+	told "converted 1 line"
+done
 
 echo pgrep >"$M/files/script" && ln -s "$M/files/script" link && mkfifo fifo
 convert "@daily job $L/x $M/audit link fifo"
@@ -205,6 +215,30 @@ reviewed '' '0 6 * * 1-4' 26h '0 6 * * 5' 74h
 reviewed 'needs --overdue-after 30h' @daily 1d
 reviewed 'needs --overdue-after 90h' '0 6 * * 1-4' 26h '0 6 * * 5' 30h
 reviewed 'needs only --overdue-after 30h' @daily 121h
+
+# ---- lines that kill their previous run, and that an earlier release has converted ----
+# review FLAGS: the notes for a converted line are in the file said.
+review() {
+	printf '%s\n' "LOKT_MOUNT=$M" "@daily /bin/lokt guard mine --try --close --overdue 30h $1" >old
+	lokt cron old >new 2>said
+	check "a converted line stays" cmp old new
+}
+review "-c 'killall job; job'"
+told "line 2 begins by killing its previous run"
+told "lokt jobs --forget mine --mount $M"
+review "--shared -c 'killall job; job'"
+refute "a note although no run is skipped" grep 'line 2' said
+review "-c 'job' --max-time 1h"
+told "line 2 has a flag after its quoted command"
+
+command='run-this-one fetch'
+name=run-this-one-fetch-$(printf '%s' "$(uname -n) $(id -u) $command" | sha256sum | cut -c -6)
+stays 'previous run' "@daily $command"
+refute "a note about a watch that it does not have" grep -e --forget said
+code 0 guard "$name" --overdue-after 30h --mount "$M" -- true
+stays 'previous run' "@daily $command"
+check "the line that forgets the watch" sh -ec "$(grep -o "lokt jobs --forget $name .*" said || echo false)"
+refute "the watch is left" test -e "$M/jobs/$name"
 
 # ---- errors ----
 printf '%s\n' "LOKT_MOUNT=$M" '@daily a' "LOKT_MOUNT=$T/none" '@daily b' >lost

@@ -96,21 +96,29 @@ static const char *stem_of(const char *name)
 	return expression_replace("-[0-9a-f]{6}$", name, "-");
 }
 
+/* Returns the job records of the line's mount, which the caller deletes. Returns NULL if they cannot be read. */
+static cJSON *line_records_read(const struct cron_line *line)
+{
+	struct mount mount;
+
+	if (mount_look(&mount, cron_mount_named(&line->variables)) != 0)
+		return NULL;
+	return records_read(&mount, NULL);
+}
+
 /* Returns the name of a job that the line's mount watches and that has the same program, or NULL. The digits of the name cannot
  * be compared, because they change with the command, and a command often contains the directory of the latest release. */
 static const char *similar_watch_find(const struct cron_line *line)
 {
 	struct guarded_command guarded = {0};
-	struct mount mount;
 	const char *watched = NULL;
 
-	if (strlen(line->command) > CRON_COMMAND_MAX ||
-		mount_look(&mount, cron_mount_named(&line->variables)) != 0)
+	if (strlen(line->command) > CRON_COMMAND_MAX)
 		return NULL;
 	if (!guarded_command_parse(&guarded, line->command))
 		guarded.name = job_name_make(line->command, 0, 0);
 	const char *stem = stem_of(guarded.name);
-	cJSON *records = records_read(&mount, NULL);
+	cJSON *records = line_records_read(line);
 
 	json_each(job, records, "jobs") {
 		const char *name = json_text(job, "name");
@@ -285,7 +293,28 @@ static void result_say(const struct line_result *result, size_t number)
 			number);
 }
 
-static void results_say(const struct conversion *conversion)
+/* Prints the command that removes the watch of a line that kills its predecessor, if it has one. Earlier releases converted such
+ * lines, and a deploy that converts its plain crontab each time would now leave that watch to become overdue. */
+static void stale_watch_say(
+	struct conversion *conversion, const struct cron_line *line, size_t number)
+{
+	if (strlen(line->command) > CRON_COMMAND_MAX || !job_kills_predecessor(line->command))
+		return;
+	conversion->attempt = 0;
+	const char *name = name_choose(conversion, line);
+	cJSON *records = line_records_read(line);
+	bool watched = false;
+
+	json_each(job, records, "jobs")
+		watched |= json_object(job, "watch") && strcmp(json_text(job, "name"), name) == 0;
+	cJSON_Delete(records);
+	if (watched)
+		say("line %zu still has a watch from an earlier conversion, which would become overdue; "
+		    "remove it after you install this crontab: %s",
+			number, cron_forget_command(name, &line->variables));
+}
+
+static void results_say(struct conversion *conversion)
 {
 	int converted = 0, left = 0;
 	bool shared = false;
@@ -294,6 +323,8 @@ static void results_say(const struct conversion *conversion)
 		const struct line_result *result = &conversion->results[i];
 
 		result_say(result, i + 1);
+		if (result->skip_reason)
+			stale_watch_say(conversion, result->line, i + 1);
 		converted += result->guarded.name != NULL;
 		left += !result->guarded.name && result->line->kind != CRON_OTHER;
 		shared |= result->guarded.shared;

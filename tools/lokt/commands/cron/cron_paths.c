@@ -11,6 +11,7 @@
 #include "base/str.h"
 #include "client/setup/boot.h"
 #include "client/mount/mount.h"
+#include "core/base/word.h"
 #include "crontab.h"
 #include "expression.h"
 
@@ -58,6 +59,15 @@ const char *cron_mount_named(const struct cron_variables *variables)
 	if (*variables->mount == '\0' || *variables->mount == '/')
 		return variables->mount;
 	return str("%s/%s", variables->home, variables->mount);
+}
+
+const char *cron_forget_command(const char *name, const struct cron_variables *variables)
+{
+	const char *mount = cron_mount_named(variables);
+	char word[WORD_QUOTED];
+
+	return str("lokt jobs --forget %s%s", name,
+		str_if(*mount, " --mount %s", word_quote(word, mount)));
 }
 
 const struct mount *cron_mount_find(const struct cron_variables *variables)

@@ -20,6 +20,9 @@ const char *cron_path_resolve(const char *word, const struct cron_variables *var
 /* Returns the crontab's LOKT_MOUNT as an absolute path, or "". */
 const char *cron_mount_named(const struct cron_variables *variables);
 
+/* Returns the command that removes the watch of the job `name`, in the mount of a job with these variables. */
+const char *cron_forget_command(const char *name, const struct cron_variables *variables);
+
 /* Returns the mount of a job with these variables, which lasts until the program ends. Returns NULL, after a message, if the job
  * would find none or several. */
 const struct mount *cron_mount_find(const struct cron_variables *variables);

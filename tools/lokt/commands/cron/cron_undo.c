@@ -5,7 +5,6 @@
 
 #include "base/output.h"
 #include "base/str.h"
-#include "core/base/word.h"
 #include "cron_paths.h"
 #include "crontab.h"
 #include "expression.h"
@@ -18,17 +17,15 @@
 /* Restores the original command of a converted crontab line. Returns a note about the line for the user, or NULL. */
 static const char *line_undo(struct cron_line *line)
 {
-	const char *mount = cron_mount_named(&line->variables);
 	struct guarded_command guarded;
-	char word[WORD_QUOTED];
 
 	if (guarded_command_parse(&guarded, line->command)) {
 		line->command = guarded.command;
 		return str(
-			"is restored%s; if the job has run, remove its watch after you install this crontab: lokt jobs --forget %s%s",
+			"is restored%s; if the job has run, remove its watch after you install this crontab: %s",
 			str_if(line->manager, ", but if %s adds guard, remove it there too",
 				line->manager),
-			guarded.name, str_if(*mount, " --mount %s", word_quote(word, mount)));
+			cron_forget_command(guarded.name, &line->variables));
 	}
 	if (cron_line_mounts_at_boot(line) && expression_matches(ONLY_MOUNTS, line->command))
 		return "is unchanged: it starts the mount at boot; "

@@ -18,7 +18,7 @@
 
 #define OPTIONAL_FLAG                                                                              \
 	"-q|--quiet|--shared|--max-time(=|\\s+)([[:alnum:].]+|['\"][[:alnum:]. ]+['\"])"
-#define KNOWN_FLAG OPTIONAL_FLAG "|--try|--close|--overdue-after(=|\\s+)\\S+"
+#define KNOWN_FLAG OPTIONAL_FLAG "|--try|--close|--overdue(-after)?(=|\\s+)\\S+"
 
 /* guarded_command_parse() rejects a longer command, which limits the work for each line. */
 #define EDITED_MAX (2 * CRON_COMMAND_MAX)
@@ -81,7 +81,9 @@ bool guarded_command_parse(struct guarded_command *guarded, const char *text)
 		return false;
 	const char *name = part_take(&at, "^([^-]\\S*)\\s+");
 	const char *flags = part_take(&at, "^(((" KNOWN_FLAG ")\\s+)+)(" PIPEFAIL ")?");
-	const char *inner = part_take(&at, "^-c\\s+" QUOTED "(\\s+(" OPTIONAL_FLAG "))*");
+	const char *head = str("%.*s", (int)(at - text), text);
+	const char *inner = part_take(&at, "^-c\\s+" QUOTED);
+	const char *late = part_take(&at, "^((\\s+(" OPTIONAL_FLAG "))+)");
 	const char *log = part_take(&at, "^(" LOG ")?$");
 
 	if (!name || !flags || !inner || !log || !strstr(flags, "--try") ||
@@ -90,9 +92,11 @@ bool guarded_command_parse(struct guarded_command *guarded, const char *text)
 	/* If the string of -c has several commands, unwrapping it would redirect only the last one to the log. */
 	if (*log && strpbrk(inner, NOT_PLAIN))
 		return false;
-	const char *time = part_take(&flags, "^.*--overdue-after[=[:space:]]+(\\S+)");
+	const char *time = part_take(&flags, "^.*--overdue[a-z-]*[=[:space:]]+(\\S+)");
 
 	guarded->name = name;
+	guarded->shared = expression_matches("\\s--shared\\s", head);
+	guarded->flag_is_late = late != NULL;
 	guarded->time = time ? time : "";
 	guarded->command = str("%s%s", expression_replace(QUOTE, inner, "'"), log);
 	return true;

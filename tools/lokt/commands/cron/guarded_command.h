@@ -16,6 +16,7 @@ struct guarded_command {
 	const char *name;
 	const char *time; /* the value of --overdue-after */
 	bool shared;
+	bool flag_is_late;   /* a flag follows the quoted command, where guard does not take it */
 	const char *command; /* as the user wrote it */
 };
 
@@ -25,7 +26,7 @@ const char *guarded_command_write(const struct guarded_command *guarded);
 /* Returns the log file that guarded_command_write() moves outside the quotes, as the user spelled it, or "". */
 const char *guarded_command_log(const char *command);
 
-/* Parses a command line from guarded_command_write(), and sets `name`, `time` and `command` in `guarded`. The user may have
+/* Parses a command line from guarded_command_write(), and sets all members of `guarded` but `lokt`. The user may have
  * changed the name or the time, and added or removed -q, --shared or --max-time. Returns false for any other text. */
 bool guarded_command_parse(struct guarded_command *guarded, const char *text);
 

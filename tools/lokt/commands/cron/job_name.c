@@ -32,6 +32,8 @@
 #define WRAPPER "env|exec|then|nice|ionice|nohup|sudo|timeout|chronic"
 #define PRELUDE "^(" INTERPRETER "|" WRAPPER "|[0-9]+\\w?|-.*|\\W*)$"
 
+#define BEGINS_WITH(program) "^\\s*([^[:space:];&|]*/)?" program "\\s"
+
 #define SCRIPT "^[[:alnum:]_.-]+\\.(sh|py|php|pl|rb|js|R)$"
 #define SUBCOMMAND "^[a-z][a-z_:.-]*$"
 
@@ -45,9 +47,15 @@ static const char *extension_drop(const char *word)
 	return str("%.*s", (int)strcspn(word, "."), word);
 }
 
+/* Returns a word of a command without its directory, quotes and parentheses. */
+static const char *program_of(const char *word)
+{
+	return basename(expression_replace("['\"()]", word, ""));
+}
+
 static void word_consider(struct name_choice *choice, const char *word, const char *next)
 {
-	const char *program = basename(expression_replace("['\"()]", word, ""));
+	const char *program = program_of(word);
 	const bool subcommand = next && expression_matches(SUBCOMMAND, next);
 
 	if (expression_matches(PRELUDE, program))
@@ -73,13 +81,18 @@ static void step_consider(struct name_choice *choice, char *step)
 	}
 }
 
+/* Replaces each part of the command that may hold a secret with a dash, so that the next word is not taken for a subcommand. */
+static const char *secrets_drop(const char *command)
+{
+	return expression_replace(
+		ASSIGNMENT "|" REDIRECTION "|" URL "|" CODE "|" USER, command, " - ");
+}
+
 /* Returns the job's script, or else its first program, followed by its subcommand if it has one. Returns "" if the
  * command has neither. */
 static const char *program_choose(const char *command)
 {
-	/* Replace each part that may hold a secret with a dash, so that the next word is not taken for a subcommand. */
-	char *steps = strdupa(expression_replace(
-		ASSIGNMENT "|" REDIRECTION "|" URL "|" CODE "|" USER, command, " - "));
+	char *steps = strdupa(secrets_drop(command));
 	struct name_choice choice = {0};
 
 	while (steps)
@@ -108,6 +121,35 @@ const char *job_name_make(const char *command, uint64_t owner, unsigned attempt)
 		command, str_if(attempt > 0, "\n%u", attempt)));
 
 	return str("%s-%06x", readable_make(program_choose(command)), (unsigned)(hash >> 40));
+}
+
+/* Returns true if one of the steps starts `program`, directly or through a wrapper or an interpreter. */
+static bool steps_start(const char *text, const char *program)
+{
+	char *steps = strdupa(text), *rest;
+
+	while (steps)
+		for (const char *word = strtok_r(strsep(&steps, ";&|"), " \t", &rest); word;
+			word = strtok_r(NULL, " \t", &rest)) {
+			if (strcmp(program_of(word), program) == 0)
+				return true;
+			if (!expression_matches(PRELUDE, program_of(word)))
+				break;
+		}
+	return false;
+}
+
+bool job_kills_predecessor(const char *command)
+{
+	if (!expression_matches(BEGINS_WITH("killall"), command))
+		return expression_matches(BEGINS_WITH("run-this-one"), command);
+	char *steps = strdupa(secrets_drop(command)), *rest;
+
+	strtok_r(strsep(&steps, ";&|"), " \t", &rest);
+	for (const char *word; steps && (word = strtok_r(NULL, " \t", &rest));)
+		if (*word != '-' && steps_start(steps, program_of(word)))
+			return true;
+	return false;
 }
 
 uint64_t job_text_hash(const char *text)

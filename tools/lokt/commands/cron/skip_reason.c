@@ -15,6 +15,7 @@
 #include "crontab.h"
 #include "expression.h"
 #include "guarded_command.h"
+#include "job_name.h"
 #include "named_scripts.h"
 
 #define GAP_MAX (399 * DAY_MINUTES) /* the limit of --overdue-after, minus one day of margin */
@@ -94,6 +95,11 @@ static bool names_account(const struct cron_candidate *candidate)
 static bool has_unknown_shell(const struct cron_candidate *candidate)
 {
 	return !shell_matches(candidate, "^(sh|dash|ash|bash|zsh)$");
+}
+
+static bool kills_predecessor(const struct cron_candidate *candidate)
+{
+	return job_kills_predecessor(candidate->line->command);
 }
 
 /* Returns true if the command has a | and cannot safely run under bash -o pipefail, as it would once guarded. One risk
@@ -198,8 +204,11 @@ static const struct skip_reason {
 		.in_scripts = true,
 		.note = "it or its script searches the processes, and could take guard for a running copy; "
 			"leave it unguarded"},
+	{.applies = kills_predecessor,
+		.note = "it begins by killing its previous run, which guard would prevent while that run hangs; "
+			"leave it unguarded"},
 	{.expression = SECRET,
-		.note = "it seems to contain a secret, which ps would show in the arguments of guard" SEE_NOTES},
+		.note = "it seems to contain a secret, which ps would show in the arguments of the shell" SEE_NOTES},
 	{.applies = has_unsafe_pipe, .note = "its | or || could hide a failure" SEE_NOTES},
 	{.expression = "(^|[^&<>])&([^&>]|$)",
 		.note = "its & could hide a failure in the background" SEE_NOTES},

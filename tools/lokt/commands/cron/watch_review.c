@@ -8,9 +8,11 @@
 #include "base/str.h"
 #include "core/base/duration.h"
 #include "core/base/spec.h"
+#include "cron_paths.h"
 #include "cron_schedule.h"
 #include "crontab.h"
 #include "guarded_command.h"
+#include "job_name.h"
 #include "skip_reason.h"
 
 #define MINUTE_MS 60000ULL
@@ -73,18 +75,35 @@ static void job_review(const struct watched_line *job, size_t count)
 			job->number, fitting);
 }
 
+/* Warns if a converted line cannot work as it stands. With --shared a hung run blocks no later one. */
+static void line_review(
+	const struct cron_line *line, const struct guarded_command *guarded, size_t number)
+{
+	if (guarded->flag_is_late)
+		say("line %zu has a flag after its quoted command, where guard does not take it; "
+		    "move it directly after --close",
+			number);
+	if (!guarded->shared && job_kills_predecessor(guarded->command))
+		say("line %zu begins by killing its previous run, which guard prevents while that run hangs; "
+		    "put its original command back, install the crontab, and then remove its watch: %s",
+			number, cron_forget_command(guarded->name, &line->variables));
+}
+
 void watches_review(const struct crontab *crontab)
 {
 	struct watched_line *lines = memory_require(calloc(crontab->count, sizeof(*lines)));
 	struct guarded_command guarded;
 	size_t count = 0;
 
-	for (size_t i = 0; i < crontab->count; i++)
-		if (guarded_command_parse(&guarded, crontab->lines[i].command))
-			lines[count++] = (struct watched_line){.number = i + 1,
-				.name = guarded.name,
-				.schedule = crontab->lines[i].schedule,
-				.time_ms = time_parse(guarded.time)};
+	for (size_t i = 0; i < crontab->count; i++) {
+		if (!guarded_command_parse(&guarded, crontab->lines[i].command))
+			continue;
+		line_review(&crontab->lines[i], &guarded, i + 1);
+		lines[count++] = (struct watched_line){.number = i + 1,
+			.name = guarded.name,
+			.schedule = crontab->lines[i].schedule,
+			.time_ms = time_parse(guarded.time)};
+	}
 	qsort(lines, count, sizeof(*lines), watched_compare);
 	for (size_t first = 0, end = 0; first < count; first = end) {
 		while (end < count && strcmp(lines[first].name, lines[end].name) == 0)
