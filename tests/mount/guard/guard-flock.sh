@@ -45,6 +45,14 @@ for wrong in '-x -s x -c true' '-x --slots 2 x -c true' 'x -c echo hello' 'x -c 
 	code 64 guard $wrong
 	refute "a line is advised for: $wrong" grep ': lokt guard' "$T/said"
 done
+# npm and git append their user's arguments, which must not become guard's.
+for words in 'x -c true -s' 'x -nc true --shared' 'x --command=true -n' 'x -ctrue --help' 'x -c true -c false' '-c true x' \
+	'./x.lock -c true -n -w 5'; do
+	# shellcheck disable=SC2086
+	code 64 guard $words
+	told "all flags go before -c"
+done
+code 0 guard x -- sh -c 'cd . && test "$@"' sh -s "$LOKT"
 code 64 guard -- "$LOKT" true
 told ": lokt guard NAME -- $LOKT true"
 
