@@ -36,6 +36,7 @@ static int role_play(const char *role, int argc, char **argv)
 	kept_take(&kept);
 	if (code != 0)
 		return code;
+	options_conceal(&options);
 	if (strcmp(role, ROLE_SERVE) == 0) {
 		options.commit = LOKT_COMMIT;
 		options.commit_time = LOKT_COMMIT_TIME;
@@ -81,8 +82,10 @@ static int begin(int argc, char **argv)
 			"options without effect: %s; to let others use the mount, give allow_other "
 			"or admins=GROUP",
 			options.idle);
-	if (code == 0)
+	if (code == 0) {
+		options_conceal(&options);
 		options_resolve(&options);
+	}
 	if (code == 0 && options.help) {
 		options_help();
 	} else if (code == 0 && options.version) {

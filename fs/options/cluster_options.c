@@ -91,18 +91,3 @@ bool cluster_address_check(const char *list)
 		"write etcd=URL,user=NAME,password_file=FILE");
 	return false;
 }
-
-/* Recognizes the forms password=SECRET, user=NAME:SECRET and NAME:SECRET@HOST. */
-const char *password_hide(const char *text, char out[PASSWORD_HIDE_ROOM])
-{
-	const char *word = strcasestr(text, "pass"), *user = strcasestr(text, "user");
-	const char *cut = word ? strchr(word, '=') : NULL, *colon = strchr(text, ':');
-
-	if (colon && (strchr(colon, '@') || (user && strchr(user, ':'))) && (!cut || colon < cut))
-		cut = colon;
-	if (!cut)
-		return text;
-	snprintf(out, PASSWORD_HIDE_ROOM, "%.*s...", cut - text < 100 ? (int)(cut + 1 - text) : 100,
-		text);
-	return out;
-}

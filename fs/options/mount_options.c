@@ -8,6 +8,7 @@
 #include <syslog.h>
 
 #include "cluster_options.h"
+#include "core/base/password.h"
 #include "foreign.h"
 #include "fs/system/message.h"
 #include "option_def.h"

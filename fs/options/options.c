@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "cluster_options.h"
+#include "core/base/password.h"
 #include "core/base/word.h"
 #include "foreign.h"
 #include "fs/store/directory.h"
@@ -212,6 +213,21 @@ int options_parse(struct options *options, int argc, char **argv)
 	options->flags = argv + 1;
 	options->n_flags = optind - 1;
 	return paths_settle(options, argv[argc - 1]);
+}
+
+void options_conceal(struct options *options)
+{
+	for (int i = 0; i < options->n_flags; i++) {
+		size_t len;
+		const char *password = password_find(options->flags[i], &len);
+		char *const copy = password ? strdup(options->flags[i]) : NULL;
+
+		if (!copy)
+			continue;
+		for (; password; password = password_find(password + len, &len))
+			memset((char *)password, '*', len);
+		options->flags[i] = copy;
+	}
 }
 
 void options_resolve(struct options *options)

@@ -46,6 +46,10 @@ struct options {
 int options_parse(struct options *options, int argc, char **argv);
 void options_finish(struct options *options);
 
+/* Overwrites etcd's password in the process's own arguments, which ps(1) shows to all users. options::flags keeps it, in copies
+ * that last as long as the process. Call it after options_parse() has succeeded. */
+void options_conceal(struct options *options);
+
 /* Writes the mount point as the list of mounts has it, if it can be found: without links, dots and the like. Whatever
  * is mounted there is not asked, and may be dead. */
 void options_resolve(struct options *options);

@@ -4,6 +4,7 @@
 
 #include "harness/check.h"
 #include "core/base/linux.h"
+#include "core/base/password.h"
 #include "core/base/protobuf.h"
 #include "core/state/record.h"
 #include "core/base/scan.h"
@@ -182,6 +183,26 @@ static void mistyped_words(void)
 	CHECK(word_closer("STATUS", "status", &distance) && distance == 0);
 }
 
+static void whole_flags(void)
+{
+	CHECK(word_is_flag("--slots", "slots") && word_is_flag("--slots=2", "slots"));
+	CHECK(!word_is_flag("--slot", "slots") && !word_is_flag("--slots", "slot"));
+	CHECK(!word_is_flag("-slots", "slots"));
+}
+
+static void passwords(void)
+{
+	char shown[PASSWORD_HIDE_ROOM];
+	size_t len = 0;
+
+	CHECK_STRING(password_find("user=a,etcd=e1:2379,etcd_user=b:c:d,bg", &len), "c:d,bg");
+	CHECK_EQUAL(len, 3);
+	CHECK(!password_find("etcd=https://users:2379,user=a,password_file=/a:b", &len));
+	CHECK_STRING(password_hide("--user=a:b", shown), "--user=a:...");
+	CHECK_STRING(password_hide("Password=a", shown), "Password=...");
+	CHECK_STRING(password_hide("etcd=e1:2379", shown), "etcd=e1:2379");
+}
+
 static void mount_lines(void)
 {
 	struct mount_line mount;
@@ -280,6 +301,8 @@ int main(void)
 		{"a record has one word", words},
 		{"any text is one word of a shell", shell_words},
 		{"a mistyped word finds the nearest one", mistyped_words},
+		{"a flag counts only with its whole name", whole_flags},
+		{"etcd's password is found in options", passwords},
 		{"mounts and units have their paths", mount_lines},
 		{"a process is read whatever its name", stat_lines},
 		{"NFS is remote, and a disk is not", remote_file_systems},

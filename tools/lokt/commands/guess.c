@@ -9,6 +9,7 @@
 #include "client/mount/target.h"
 #include "core/base/word.h"
 #include "guard/flags.h"
+#include "mount/shown_options.h"
 
 static const struct guess {
 	const char *words, *purpose;
@@ -62,9 +63,10 @@ static void arguments_write(char *line, size_t room, const struct guess *guess, 
 	for (char *const *at = rest; *at; at++) {
 		const bool odd = at == rest && strcmp(guess->operand, "NAME") == 0 && **at != '-' &&
 			target_guess(&meant, *at) == TARGET_TEXT;
+		const char *quoted = strcmp(guess->line, "mount") == 0 ? options_quote(*at)
+								       : word_quote(word, *at);
 
-		text_append_whole(
-			line, room, " %s", odd ? name_advise(*at) : word_quote(word, *at));
+		text_append_whole(line, room, " %s", odd ? name_advise(*at) : quoted);
 	}
 	if (!*rest && *guess->operand)
 		text_append(line, room, " %s", guess->operand);

@@ -7,6 +7,7 @@
 #include "base/output.h"
 #include "base/spelling.h"
 #include "client/setup/remount.h"
+#include "shown_options.h"
 
 /* Decodes and returns the next character of a text that unit_file_quote() has escaped, and advances `*at`. Returns '\0'
  * at the end. */
@@ -49,7 +50,7 @@ static bool keeps_all(const struct launch *launch, const char *options)
 
 void dropped_options_say(const struct launch *launch, const char *drop_in)
 {
-	char options[LAUNCH_OPTIONS], point[WORD_QUOTED], word[WORD_QUOTED];
+	char options[LAUNCH_OPTIONS], point[WORD_QUOTED];
 
 	options_read(options, drop_in);
 	if (keeps_all(launch, options))
@@ -59,5 +60,5 @@ void dropped_options_say(const struct launch *launch, const char *drop_in)
 	word_quote(point, launch->point);
 	say("the systemd unit had options from an earlier mount, and this mount does not use them; "
 	    "to mount with them again: %s unmount %s && %s mount --boot %s -o %s",
-		lokt, point, lokt, point, word_quote(word, options));
+		lokt, point, lokt, point, options_quote(options));
 }

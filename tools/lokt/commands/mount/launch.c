@@ -21,6 +21,7 @@
 #include "client/setup/setup.h"
 #include "own_systemd.h"
 #include "service.h"
+#include "shown_options.h"
 
 /* The exit code of `loktfs --options` if it has used no saved options. See loktfs(8). */
 #define NOT_NOTED 3
@@ -157,8 +158,8 @@ static int serving_prepare(struct launch *launch)
 
 		if (!options_have(launch->options, at, (size_t)len) &&
 			!options_have("restored", at, (size_t)len)) {
-			say("%s is mounted already, without the option %.*s; to change that, first run: %s unmount %s",
-				launch->point, len, at,
+			say("%s is mounted already, without the option %s; to change that, first run: %s unmount %s",
+				launch->point, options_show(str("%.*s", len, at)),
 				remount_words("lokt", remount_needs_root(launch->point)),
 				word_quote(word, launch->point));
 			code = CODE_ERROR;
@@ -209,9 +210,7 @@ static bool folder_has_files(const char *path)
 
 const char *launch_flags_text(const struct launch *launch)
 {
-	char word[WORD_QUOTED];
-
-	return str("%s%s", str_if(launch->wanted, " -o %s", word_quote(word, launch->wanted)),
+	return str("%s%s", str_if(launch->wanted, " -o %s", options_quote(launch->wanted)),
 		launch->boot ? " --boot" : "");
 }
 

@@ -25,6 +25,7 @@
 #include "own_systemd.h"
 #include "own_unit.h"
 #include "service.h"
+#include "shown_options.h"
 #include "unit_file.h"
 
 /* Takes a file lock, held until this process ends, so that this user's `lokt mount` commands run one at a time.
@@ -199,7 +200,8 @@ static void outcome_print(const struct launch *launch, bool started)
 	printf("Lokt %s %s at %s\n", started ? "now serves" : "already serves",
 		launch->allow_other ? "all users" : "you", point);
 	if (*launch->unnamed)
-		printf("It keeps these options, which -o does not name: %s\n", launch->unnamed);
+		printf("It keeps these options, which -o does not name: %s\n",
+			options_show(launch->unnamed));
 	shared_home_warn(launch->point);
 	mounts_search(&mounts, is_serving);
 	const bool alone = mounts.count == 1 && strcmp(mounts.first.point, launch->point) == 0;
