@@ -45,17 +45,28 @@ guard unit -- ./polite unit
 kill -TERM "${guards[unit]}" "$(pgrep -P "${guards[unit]}" -x lokt-warden)" "$(<unit.pid)" 2>/dev/null
 stopped unit
 
-# The command and the warden end before guard has passed the signal on.
+# The job ends before guard has passed the signal on.
 for flag in --quiet --grace=1m; do
 	name=slow${flag//[^a-z]/}
 	guard "$name" $flag -- sh -c 'trap "exit 0" TERM; echo $$ >"$0.new"; mv "$0.new" "$0.pid"; read -r _ <>"$(mkfifo "$0.fifo"; echo "$0.fifo")"' "$name"
 	warden=$(pgrep -P "${guards[$name]}" -x lokt-warden)
 	kill -STOP "${guards[$name]}"
 	kill -TERM -- "-${guards[$name]}"
-	wait_until 5 lib_dead "$warden" || fail "the warden stays"
+	wait_until 5 eval '! pgrep -P "$warden"' || fail "the warden keeps a child"
 	kill -CONT "${guards[$name]}"
 	stopped "$name"
 done
+
+# The same, with a background process that outlives the command.
+guard straggler -- sh -c 'trap "exit 0" TERM; ./deaf straggler & wait'
+warden=$(pgrep -P "${guards[straggler]}" -x lokt-warden)
+kill -STOP "${guards[straggler]}"
+kill -TERM -- "-${guards[straggler]}"
+wait_until 5 happened '.name == "straggler" and .event == "outcome"' || fail "the command does not end"
+kill -KILL "$(<straggler.pid)"
+wait_until 5 eval '! pgrep -P "$warden"' || fail "the warden keeps a child"
+kill -CONT "${guards[straggler]}"
+stopped straggler
 
 guard outer -- "$LOKT" guard outer --reenter -- ./polite outer
 kill -TERM "${guards[outer]}"

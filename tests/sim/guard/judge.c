@@ -222,7 +222,7 @@ void judge_early(uint32_t outcome)
 		"a process without the lock costs a request");
 	demand(is_true(outcome, status) ||
 			((seen.ended || is_overtime(0)) && outcome != OUTCOME_EXIT),
-		"the early outcome is %" PRIu32 ", not %" PRIu32, outcome, truth);
+		"the early outcome is %" PRIu32 " after the status %d", outcome, status);
 }
 
 /* A confirmation takes a millisecond to reach the warden. Under a lease whose TTL has changed, guard knows the end less well. */
@@ -348,7 +348,8 @@ static void outcome_judge(int status)
 	const uint32_t truth = outcome_of(status);
 	const uint32_t logged = service.outcome;
 
-	demand(service.reports <= 1 + (unsigned)seen.lost + is_overtime(0),
+	demand(service.reports <= 1 + (unsigned)seen.lost + is_overtime(0) +
+				(seen.stopped || seen.stopped_late),
 		"the outcome is reported twice");
 	demand(world.plan.holding != BY_SUBLEASE || !service.released,
 		"guard releases another's lease");

@@ -53,7 +53,7 @@ FAULTS = {
     "outcome-for-bystander": ("warden_outcome.c", "return warden->verdict.closed", "@ || ON"),
     "outcome-tried-once": ("early.c", "while (!done", "@ && !ON"),
     "stop-is-success": ("warden_outcome.c", "warden->terminated && exit_code(warden) == CODE_OK", "@ && !ON"),
-    "group-stop-is-success": ("supervise.c", "!end->stays && end->outcome == OUTCOME_EXIT", "@ && !ON"),
+    "group-stop-is-success": ("warden_loop.c", "loop->warden.guard == GUARD_KNOWS", "@ && !(ON && !loop->warden.stays)"),
     "brief-sender-ignored": ("warden.c", "sig == SIGTERM && event->fatal", "@ && !ON"),
     "own-kill-is-stop": ("supervise.c", "!job_may_have_sent((pid_t)info.ssi_pid, info.ssi_uid)", "(@ || ON)"),
     "restart-alerts": ("supervise.c", "!duty->request->overdue_ms", "@ && !ON"),

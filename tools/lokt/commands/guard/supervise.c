@@ -30,7 +30,7 @@
 #define STUCK_MS 500 /* a warden that takes longer to close its descriptor waits for the daemon */
 #define AGAIN_MS 20  /* between two rounds of SIGKILL */
 #define LAST_TRY_MS 500 /* for the outcome, after an outage as long as the grace */
-#define CLEAN_EXIT_MS (TIMED_CALL_MS / 2) /* guard's wait in terminated_part() for the log */
+#define CLEAN_EXIT_MS (TIMED_CALL_MS / 2) /* how long clean_exit_note() waits for the daemon */
 
 struct supervisor {
 	struct duty *duty;
@@ -151,9 +151,9 @@ static bool warden_part(struct supervisor *supervisor, bool stays, bool cluster)
 		signals_pass(supervisor);
 		hold_drop(&supervisor->duty
 				   ->hold); /* so the warden sees at once if no other has it */
-		order_send(supervisor,
-			(struct order){.last = process_container_end() == CONTAINER_ENDS});
 	}
+	order_send(supervisor,
+		(struct order){.last = stays && process_container_end() == CONTAINER_ENDS});
 	supervisor->stop = 0;
 	for (;;) {
 		while (poll(&channel, 1, cluster ? patience_ms : -1) == 0)
@@ -179,35 +179,19 @@ static bool children_reap(void)
 	return pid == 0;
 }
 
-struct ending {
-	const struct duty *duty;
-	uint32_t outcome;
-};
-
-/* For timed_call(): reports how the job of a hold has ended. */
-static char *ending_report(const void *context)
+/* For timed_call(): reports that the job of a hold was killed. */
+static char *kill_report(const void *context)
 {
-	const struct ending *ending = context;
-	const struct duty *duty = ending->duty;
+	const struct duty *duty = context;
 	char name[NAME_MAX + 1];
 
 	name_first(name, sizeof(name), duty->request->names);
-	const int err = hold_report(&duty->hold, ending->outcome);
+	const int err = hold_report(&duty->hold, OUTCOME_SIGNAL + SIGKILL);
 
 	close(duty->hold.fd);
 	if (err)
-		hold_report_token(&duty->hold, duty->mount, name, ending->outcome);
+		hold_report_token(&duty->hold, duty->mount, name, OUTCOME_SIGNAL + SIGKILL);
 	return strdup("");
-}
-
-/* Reports the job's outcome in place of the warden, which has ended. */
-static void outcome_replace(const struct duty *duty, uint32_t outcome)
-{
-	if (!duty->reentered && duty->renewer.lease)
-		duty->renewer.lease->outcome = outcome;
-	else if (!duty->reentered)
-		free(timed_call_with(TIMED_CALL_MS, duty->hold.fd, ending_report,
-			&(struct ending){duty, outcome}));
 }
 
 /* For timed_call(): has the command's exit code 0 logged before the release. */
@@ -221,27 +205,17 @@ static char *clean_exit_report(const void *context)
 	return strdup("");
 }
 
-/* Does what warden_part() does, for a command that has answered SIGTERM with 0. The outcome of such a run is that signal.
+/* Handles a command that has answered SIGTERM with 0. The warden reports that signal as the outcome, even if it learns of it
+ * only after it has sent `end`.
  *
- * A service ends like this at each restart, which must raise no alert. So the exit code 0 is logged first, and the daemon then
- * leaves the hold out of lokt_jobs_failed_total. A watched job is no service, and is counted.
- *
- * After a signal to the process group, the warden may have reported a success and ended before guard's order reached it. Guard
- * still has the lock then, and corrects the outcome. If the daemon is down at that very moment, the warden's courier can
- * still deliver the success. */
-static bool terminated_part(struct supervisor *supervisor, struct report *end, bool cluster)
+ * A service ends like this at each restart, which must raise no alert. So guard has the exit code 0 logged first, and the daemon
+ * then leaves the hold out of lokt_jobs_failed_total. A job with --overdue-after is no service, and is counted. */
+static void clean_exit_note(const struct duty *duty, struct report *end)
 {
-	const struct duty *duty = supervisor->duty;
-
-	if (!duty->request->overdue_ms && !end->stuck)
-		free(timed_call_with(CLEAN_EXIT_MS, -1, clean_exit_report, duty));
-	const bool parted = warden_part(supervisor, end->stays, cluster);
-
-	if (!end->stays && end->outcome == OUTCOME_EXIT) {
+	if (end->outcome == OUTCOME_EXIT)
 		end->outcome = OUTCOME_SIGNAL + SIGTERM;
-		outcome_replace(duty, end->outcome);
-	}
-	return parted;
+	if (!duty->request->overdue_ms && !duty->reentered && !end->stuck)
+		free(timed_call_with(CLEAN_EXIT_MS, -1, clean_exit_report, duty));
 }
 
 /* Ends the job after the warden's death, which has made its processes guard's children. Returns the exit code. */
@@ -263,7 +237,10 @@ static int job_take_over(struct supervisor *supervisor)
 		usleep(AGAIN_MS * 1000);
 		job_kill(job, false);
 	}
-	outcome_replace(duty, OUTCOME_SIGNAL + SIGKILL);
+	if (!duty->reentered && duty->renewer.lease)
+		duty->renewer.lease->outcome = OUTCOME_SIGNAL + SIGKILL;
+	else if (!duty->reentered)
+		free(timed_call_with(TIMED_CALL_MS, duty->hold.fd, kill_report, duty));
 	return 128 + SIGKILL;
 }
 
@@ -413,10 +390,9 @@ int supervise_run(struct duty *duty)
 	if (!reported)
 		end = (struct report){.kind = REPORT_ENDED, .code = job_take_over(&supervisor)};
 	tail.to = tail_size(); /* before the release, so the next run has not written yet */
-	if (end.code == CODE_OK && !duty->reentered && !end.unstarted &&
-		(end.terminated || supervisor.terminated))
-		parted = terminated_part(&supervisor, &end, watchdog.cluster);
-	else if (reported)
+	if (end.code == CODE_OK && !end.unstarted && (end.terminated || supervisor.terminated))
+		clean_exit_note(duty, &end);
+	if (reported)
 		parted = warden_part(&supervisor, end.stays, watchdog.cluster);
 	if (duty->replicated)
 		release_await(&supervisor, parted);

@@ -34,17 +34,20 @@ bool signal_asks_to_end(int sig)
 	return sig == SIGTERM || sig == SIGINT || sig == SIGHUP || sig == SIGQUIT || sig == SIGPIPE;
 }
 
-/* Records that the job was told to stop. If the warden has sent a success already, it will send the corrected outcome. */
-static void termination_note(struct warden *warden)
+/* Records that the job was told to stop. If the warden has sent a success already, it sends the corrected outcome. */
+static void termination_note(struct warden *warden, struct warden_effects *fx)
 {
 	warden->terminated = true;
-	if (warden->outcome == OUTCOME_EXIT)
-		warden->outcome = OUTCOME_NONE;
+	if (warden->outcome != OUTCOME_EXIT)
+		return;
+	warden->outcome = OUTCOME_NONE;
+	outcome_report(warden, fx);
 }
 
 /* Records a signal that asks the job to end. A signal to guard counts even if the command has ended, because after a signal to
  * the process group the command can exit before guard has passed the signal on. */
-static void signal_note(struct warden *warden, const struct warden_event *event)
+static void signal_note(
+	struct warden *warden, const struct warden_event *event, struct warden_effects *fx)
 {
 	const struct delivery *signal = &event->signal;
 
@@ -54,7 +57,7 @@ static void signal_note(struct warden *warden, const struct warden_event *event)
 	/* The warden is in a session of its own, so the job's `kill 0` never reaches it. */
 	if (event->terminates ||
 		(signal->receipt.sig == SIGTERM && signal->recipients == RECIPIENT_WARDEN))
-		termination_note(warden);
+		termination_note(warden, fx);
 }
 
 /* Forwards a signal to the processes that have not received it. A signal to stop or continue goes to the whole job, and
@@ -85,7 +88,7 @@ static void signal_pass(
 		/* A SIGTERM to guard alone is no `kill 0`, so it counts whoever has sent it. */
 		if (sig == SIGTERM && event->fatal && signal->reach == REACH_NONE &&
 			warden->command < COMMAND_IN_DOUBT)
-			termination_note(warden);
+			termination_note(warden, fx);
 		EMIT(fx, DO_FORWARD, .sig = sig, .reach = signal->reach);
 	} else if (ends) {
 		bystanders_spare(warden, fx);
@@ -217,7 +220,7 @@ void warden_step(struct warden *warden, const struct warden_event *event, int64_
 	warden->now_ms = now_ms;
 	warden->verdict = *verdict;
 	switch (event->kind) {
-	case ON_SIGNAL: signal_note(warden, event); break;
+	case ON_SIGNAL: signal_note(warden, event, fx); break;
 	case ON_REACH: signal_pass(warden, event, fx); break;
 	case ON_COMMAND: command_note(warden, event->status); break;
 	case ON_LEAVING: guard_leave(warden, event->last, fx); break;

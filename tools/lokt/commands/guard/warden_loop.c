@@ -15,6 +15,7 @@
 #include "client/proc/process.h"
 #include "client/mount/request.h"
 #include "client/mount/timed_call.h"
+#include "core/base/outcome.h"
 #include "courier.h"
 #include "early.h"
 #include "reenter.h"
@@ -85,13 +86,18 @@ static void channel_close(struct loop *loop)
 	loop->watchdog->guard = 0;
 }
 
-/* Waits until guard says that it is about to exit. By then guard has closed its descriptor of the hold. */
-static void leaving_await(const struct loop *loop)
+static void signal_hear(struct loop *loop, struct order order, enum recipient recipient);
+
+/* Waits until guard says that it is about to exit, if it knows of the command's end and has not said so yet. After a SIGTERM to the
+ * process group, the whole job can end before guard has passed that signal on, so this may still correct the outcome. If
+ * guard was told that the job outlives its command, it has closed its descriptor of the hold when this returns. */
+static void leaving_await(struct loop *loop)
 {
 	struct order order;
 
-	while (recv(loop->channel, &order, sizeof(order), 0) > 0 && order.sig)
-		continue;
+	while (loop->warden.guard == GUARD_KNOWS &&
+		recv(loop->channel, &order, sizeof(order), 0) > 0 && order.sig)
+		signal_hear(loop, order, RECIPIENT_GUARD);
 }
 
 /* Forks the courier, after waiting up to PAUSED_MS for the other threads to be idle. A fork during their work copies a
@@ -124,11 +130,11 @@ static _Noreturn void loop_exit(struct loop *loop)
 	eventfd_t count;
 
 	relay_stop(&loop->relay);
+	if (alone || loop->warden.outcome == OUTCOME_EXIT)
+		leaving_await(loop);
 	while (!hopeless && watchdog_is_reporting(watchdog) && !fds[1].revents &&
 		poll(fds, 2, loop->channel < 0 ? TIMED_CALL_MS : -1) != 0)
 		eventfd_read(watchdog->news, &count);
-	if (alone && loop->warden.guard == GUARD_KNOWS)
-		leaving_await(loop);
 	warden_log_flush();
 	/* Read `undelivered` second, because the watchdog thread sets it before watchdog_is_reporting() turns false. */
 	const bool delivered = !watchdog_is_reporting(watchdog) && !watchdog->undelivered;
