@@ -358,7 +358,7 @@ static void outcome_judge(int status)
 		return;
 	/* If the daemon never gets the 124 of --max-time, the command's earlier failure stays the outcome. */
 	const bool cut_off = !is_concluded() || world.processes[COURIER].status == SIGKILL;
-	const bool stale = logged == truth && truth != OUTCOME_EXIT && cut_off;
+	const bool stale = is_true(logged, status) && logged != OUTCOME_EXIT && cut_off;
 	/* If guard is killed just as its command succeeds, the hold may end with the outcome `exit` 1. */
 	const bool untold = was_killed(GUARD) && !seen.dismissed;
 

@@ -30,7 +30,7 @@ test('guard-sim', guard_sims['lokt-guard-sim'], args: guard_seeds, suite: 'once'
 test('guard-sim-short', guard_sims['lokt-guard-sim'], args: ['--seeds', '1-2000'], suite: ['once', 'first'], timeout: limit)
 # These seeds have failed in a search.
 foreach seed : ['5604880', '23181766572643', '23181766637262', '23181766794470', '23181766853755', '23181766855734', '23181766930066', '23181766970685',
-    '49953737895746', '49953738073263', '49953738217401', '49953738582171', '65325969052354', '164006599']
+    '49953737895746', '49953738073263', '49953738217401', '49953738582171', '65325969052354', '164006599', '165023839']
   test('guard-sim-' + seed, guard_sims['lokt-guard-sim'], args: ['--seed', seed], suite: 'once', timeout: limit)
 endforeach
 test('guard-sim-planted', guard_plant, args: ['check', guard_sims['lokt-guard-planted'], guard_seeds], suite: ['once', 'release'],
