@@ -1,5 +1,7 @@
-/* Names the lock of a cron job. All users of a mount can read lock names, and arguments may be secret. So a name shows only the
- * program or script, and the next word if that looks like a subcommand. */
+/* Finds the programs in a cron job's command, above all to name its lock.
+ *
+ * All users of a mount can read lock names, and arguments may be secret. So a name shows only the program or script, and the next
+ * word if that looks like a subcommand. */
 #ifndef TOOLS_JOB_NAME_H
 #define TOOLS_JOB_NAME_H
 
