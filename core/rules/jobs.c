@@ -46,13 +46,9 @@ static bool is_lost(const struct record *end, enum hold_kind hold)
  * since an early failure was counted when it was reported. */
 static char run_of(const struct record *end, enum hold_kind hold, uint32_t early)
 {
-	const uint32_t outcome = outcome_of(end);
+	const enum run_result result = run_result_decide(outcome_of(end), is_lost(end, hold));
 
-	if (outcome == OUTCOME_EXIT)
-		return RUN_SUCCEEDED;
-	if (outcome != OUTCOME_NONE || is_lost(end, hold))
-		return RUN_FAILED;
-	return early == OUTCOME_EXIT ? RUN_SUCCEEDED : RUN_UNTOLD;
+	return (char)(result == RUN_UNTOLD ? run_result_decide(early, false) : result);
 }
 
 static void letter_add(struct job_past *past, char run)

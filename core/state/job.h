@@ -9,6 +9,7 @@
 #define CORE_JOB_H
 
 #include "core/base/list.h"
+#include "core/base/run_result.h"
 #include "core/base/tree.h"
 #include "record.h"
 
@@ -29,11 +30,6 @@ struct user;
 /* The most records that have job::wants_watch, for all users together. Beyond that, the record JOB_OVERFLOW stands
  * for all further jobs whose watch is refused. Old logs are replayed with this value, so never change it. */
 #define JOBS_WANTING_MAX 1024
-
-/* The letters in job_past::runs, for a run that succeeded, failed, or reported no exit code or signal. */
-#define RUN_SUCCEEDED 's'
-#define RUN_FAILED 'f'
-#define RUN_UNTOLD 'u'
 
 /* The record of a job. Its points in time are in milliseconds since 1970, and 0 stands for never. */
 struct job {

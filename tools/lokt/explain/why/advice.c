@@ -147,7 +147,7 @@ static const cJSON *hold_choose(const struct reasons *reasons)
 		if (caller_runs(&reasons->caller, holder))
 			return holder;
 	json_each(holder, reasons->status, "holders")
-		if (reasons_host_is_gone(reasons, holder) || json_true(holder, "rebooted"))
+		if (reasons_host_is_gone(reasons, holder) || party_of(holder).run_lost)
 			return holder;
 	return json_object(reasons->status, "holder");
 }
@@ -175,7 +175,7 @@ static void release_advise(struct advice *advice, const struct reasons *reasons)
 			"lokt unlock %s", name);
 		return;
 	}
-	if (json_true(holder, "rebooted") &&
+	if (party_of(holder).run_lost &&
 		(caller_is_user(&reasons->caller, holder) || reasons->role >= ROLE_OWNER)) {
 		does = str(
 			"frees the lock; if %s is a copy of a machine that is cut off, the job still runs there",
@@ -273,7 +273,7 @@ static const char *watch_clause(const struct reasons *reasons)
 	if (!reasons->counts)
 		return "; is no run of the watched job";
 	json_each(holder, reasons->status, "holders")
-		lost |= json_true(holder, "rebooted");
+		lost |= party_of(holder).run_lost;
 	if (json_true(job, "trouble") && !lost)
 		return "; is recorded as a run of the watched job, so a success ends the trouble";
 	return "; is recorded as a run of the watched job";
