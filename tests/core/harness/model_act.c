@@ -205,8 +205,9 @@ static bool is_lease_on(const struct asker *asker, unsigned names)
 static void job_end(struct model *model, struct asker *asker, uint32_t outcome, bool killed)
 {
 	const bool failed = outcome == OUTCOME_NONE ? killed : outcome != OUTCOME_EXIT;
+	const bool stopped = asker->outcome == OUTCOME_EXIT && outcome == OUTCOME_SIGNAL + 15;
 
-	model->failed += failed && model_no_run_of(model, asker) != asker->names;
+	model->failed += failed && !stopped && model_no_run_of(model, asker) != asker->names;
 	if (failed)
 		model_ran(model, asker, 'f');
 	else

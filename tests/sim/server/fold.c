@@ -11,6 +11,7 @@
 #define FIRST_RULES 5   /* that have records */
 #define TROUBLE_RULES 6 /* that have marks, early outcomes and acknowledgements */
 #define WANT_RULES 7    /* that remember a refused watch */
+#define VISITOR_RULES 7 /* in which a hold may only use the lock of a watched job */
 #define ANYBODY UINT_MAX
 
 #define jobs_each(each, fold)                                                                      \
@@ -152,19 +153,61 @@ void fold_hold_begin(struct fold *fold, struct json object)
 	hold->token = json_number(object, "token");
 	hold->lease = json_value(object, "kind", kind) && strcmp(kind, "lease") == 0;
 	hold->marked = json_number(object, "guard");
+	hold->job = json_number(object, "job");
 	hold->early = outcome_of(object);
 	json_value(object, "outcome_ts", hold->early_ts);
+}
+
+struct fold_hold *fold_hold_find(struct fold *fold, unsigned long long token)
+{
+	for (unsigned i = 0; i < fold->n_holds; i++)
+		if (fold->holds[i].token == token)
+			return &fold->holds[i];
+	return NULL;
 }
 
 /* Returns the hold that a line is about, or NULL. */
 static struct fold_hold *hold_of(struct fold *fold, struct json line)
 {
-	const unsigned long long token = json_number(line, "token");
+	return fold_hold_find(fold, json_number(line, "token"));
+}
 
-	for (unsigned i = 0; i < fold->n_holds; i++)
-		if (fold->holds[i].token == token)
-			return &fold->holds[i];
-	return NULL;
+/* Returns true if `name` is in the line's `no_run_of`. */
+static bool is_visit(struct json line, const char *name)
+{
+	char names[FOLD_VALUE], *rest = names;
+
+	json_value(line, "no_run_of", names);
+	while (rest)
+		if (strcmp(strsep(&rest, "+"), name) == 0)
+			return true;
+	return false;
+}
+
+bool fold_visit_is_right(struct fold *fold, struct json line)
+{
+	const bool is_result = json_ends_hold(line) || json_event_is(line, "outcome");
+	const struct fold_hold *hold = is_result ? hold_of(fold, line) : NULL;
+	const unsigned uid = (unsigned)json_number(line, "uid");
+	char name[FOLD_VALUE];
+
+	for (unsigned i = 0; hold && json_name(line, i, name); i++) {
+		const bool visits = fold->rules >= VISITOR_RULES && !hold->job &&
+			is_watched(fold_find(fold, name, uid));
+
+		if (is_visit(line, name) != visits)
+			return false;
+	}
+	return true;
+}
+
+/* A job that re-enters a lease makes it a run, and no renewal takes that back. */
+static void renewal_fold(struct fold *fold, struct json line)
+{
+	struct fold_hold *hold = hold_of(fold, line);
+
+	if (hold)
+		hold->job |= json_number(line, "job") != 0;
 }
 
 /* Returns true if the line that ends a hold says that it was lost. An ordinary lease is not lost when it expires or is broken. */
@@ -266,6 +309,8 @@ static void run_fold(struct fold *fold, struct run run, unsigned uid)
 	char name[FOLD_VALUE];
 
 	for (unsigned i = 0; json_name(run.line, i, name) && !strchr(name, '/'); i++) {
+		if (is_visit(run.line, name))
+			continue;
 		struct folded *job =
 			begins ? job_begin(fold, name, uid) : fold_find(fold, name, uid);
 
@@ -336,7 +381,7 @@ static void denial_fold(struct fold *fold, struct json line, unsigned uid)
 	for (unsigned i = 0; json_name(line, i, name); i++) {
 		struct folded *job = fold_find(fold, name, uid);
 
-		if (!is_watched(job))
+		if (!is_watched(job) || is_visit(line, name))
 			continue;
 		json_value(line, "ts", job->is[FIELD_REFUSED]);
 		strcpy(job->is[FIELD_REFUSAL], reason);
@@ -371,10 +416,13 @@ static void forget_fold(struct fold *fold, struct json line, unsigned uid)
 		job_remove(fold, job);
 }
 
+/* Holds from before the rise to VISITOR_RULES stay runs. */
 static void settings_fold(struct fold *fold, struct json line)
 {
 	char limit[FOLD_VALUE], *slash;
 
+	for (unsigned i = 0; fold->rules < VISITOR_RULES && i < fold->n_holds; i++)
+		fold->holds[i].job = json_number(line, "rules") >= VISITOR_RULES;
 	fold->rules = json_number(line, "rules");
 	fold->user_max = fold->total_max = UINT_MAX;
 	if (!json_value(line, "max_jobs", limit))
@@ -389,6 +437,8 @@ void fold_line(struct fold *fold, struct json line)
 
 	if (json_event_is(line, "acquire"))
 		fold_hold_begin(fold, line);
+	else if (json_event_is(line, "renew"))
+		renewal_fold(fold, line);
 	else if (json_event_is(line, "outcome"))
 		outcome_fold(fold, line, uid);
 	else if (json_event_is(line, "ack"))

@@ -56,6 +56,7 @@ struct json {
 struct fold_hold {
 	unsigned long long token;
 	bool lease, marked;
+	bool job; /* it is a run even at a name that its user watches */
 	/* How the job ended, if it reported that before releasing the hold: 's' for success, 'f' for failure. 0 if it
 	 * reported nothing. */
 	char early;
@@ -80,6 +81,13 @@ struct fold {
 /* Applies one audit line to the reference model. If the line is a checkpoint, only its rules version and max_jobs are
  * applied. */
 void fold_line(struct fold *fold, struct json line);
+
+/* Returns the hold with this token, or NULL. */
+struct fold_hold *fold_hold_find(struct fold *fold, unsigned long long token);
+
+/* Returns false if the end or the outcome of a hold has the wrong names in `no_run_of`. Call it before fold_line(), which
+ * trusts that member. */
+bool fold_visit_is_right(struct fold *fold, struct json line);
 
 /* Returns the record of the job `name` of user `uid`, or NULL. */
 struct folded *fold_find(struct fold *fold, const char *name, unsigned uid);

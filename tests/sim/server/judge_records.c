@@ -151,6 +151,42 @@ static bool checkpoint_judge(struct json line)
 	return world->records.owing;
 }
 
+/* Checks that a grant has `job` if its request had `overdue` or `every`, and not otherwise. */
+static void grant_judge(struct json line, uint64_t seq)
+{
+	const struct process *process = process_of((int32_t)json_number(line, "pid"));
+	bool asked = false, fits = false;
+	char name[FOLD_VALUE];
+
+	json_name(line, 0, name);
+	for (unsigned t = 0; process && t < process->n_threads; t++) {
+		const struct thread *thread = &process->threads[t];
+		const struct wish *wish = &thread->wish;
+
+		if (thread->op != OP_OPEN || strcmp(wish->names[0], name) != 0)
+			continue;
+		asked = true;
+		fits |= (wish->overdue_ms || wish->every_ms) == (json_number(line, "job") != 0);
+	}
+	if (asked && !fits)
+		fail("line %llu is wrong about whether a job has asked", (unsigned long long)seq);
+}
+
+/* The server decides a whole batch before it applies the batch's lines. So a hold may miss a watch that begins or ends in the
+ * same append. */
+static void visit_judge(struct json line, uint64_t seq)
+{
+	struct records *records = &world->records;
+
+	if (json_event_is(line, "acquire"))
+		grant_judge(line, seq);
+	else if (json_event_is(line, "watch") || json_event_is(line, "job-forget"))
+		records->watch_ns = world->mono_ns;
+	else if (!records->owing && records->watch_ns != world->mono_ns &&
+		!fold_visit_is_right(&records->fold, line))
+		fail("line %llu has the wrong names in no_run_of", (unsigned long long)seq);
+}
+
 /* Returns true for a line that comes only after all that the server has owed to the log. */
 static bool follows_debt(struct json line)
 {
@@ -171,6 +207,7 @@ void records_line(struct json line, uint64_t seq)
 		!world->judge.failed_ns)
 		fail("line %llu sets a watch, but nobody asked for it", (unsigned long long)seq);
 	trouble_line(line, seq);
+	visit_judge(line, seq);
 	line_keep(line, kept);
 	world->records.owing &= world->judge.log_failed || disk_is_failing() || !follows_debt(line);
 	for (struct process *process = world->people; process < world->people + PEOPLE; process++)

@@ -43,11 +43,14 @@ lokt_sim = executable('lokt-sim', sim_sources, link_with: sim_daemon, link_args:
 programs += lokt_sim
 if sim_plain
   sim_plant = find_program('plant.py')
-  sim_planted = custom_target(input: '../../../fs/log/journal.c', output: 'planted_journal.c',
-    command: [sim_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: ['plant.py', '../../harness/helpers/planting.py'])
+  sim_planted = []
+  foreach source : ['../../../fs/log/journal.c', '../../../core/rules/jobs.c']
+    sim_planted += custom_target(input: source, output: 'planted_' + import('fs').name(source),
+      command: [sim_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: ['plant.py', '../../harness/helpers/planting.py'])
+  endforeach
   # The linker takes from the library only what the planted copy does not define.
   lokt_sim_planted = executable('lokt-sim-planted', sim_planted, objects: lokt_sim.extract_objects(sim_sources),
-    include_directories: include_directories('../../../fs/log'), implicit_include_directories: false,
+    include_directories: include_directories('../../../fs/log', '../../../core/rules'), implicit_include_directories: false,
     link_with: sim_daemon, link_args: sim_calls, dependencies: [core, fuse, crypto], override_options: 'b_lto=false')
   programs += lokt_sim_planted
   test('sim-planted', sim_plant, args: ['check', lokt_sim_planted, '--seeds', '1-72', '--jobs', '1'], suite: ['proof', 'release'],
