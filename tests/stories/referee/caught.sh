@@ -16,10 +16,11 @@ expect() {
 }
 
 expect 0 "events: "
-for event in agent container kill future read_only move; do
+for event in agent container kill future read_only move stop; do
 	expect 1 "false ok after $event" $event
 done
 expect 1 "false ok after agent_end" agent agent_end --verdicts 900
+expect 1 "false ok after visit" visit --verdicts 900
 expect 1 "false ok after retime" retime hang
 expect 1 "false ok after declare" declare --verdicts 600
 expect 1 "false ok after freeze_all" freeze_all

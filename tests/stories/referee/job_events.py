@@ -4,11 +4,11 @@ possible in the job's current state."""
 import os
 import signal
 
-from machines import send
+from machines import marked, send
 from story import LIMITS, duration
 from truth import ADA, ALL, LABEL, ROOT
 
-HANG = "echo; read code; exit $code"
+HANG = "trap 'exit 0' TERM HUP INT; echo; read code; exit $code"
 CONTAINER = ("unshare", "--pid", "--fork", "--mount-proc", "sh", "-c", '"$@"; exit', "entrypoint")
 
 
@@ -19,7 +19,7 @@ def user_of(story, job):
 def flags_of(story, user):
     """Draws flags that change how guard holds the lock and reports its outcome."""
     passes = ["--ignore-freeze", LABEL] if user == ROOT and story.random.random() < 0.3 else []
-    return passes + story.random.choice([[], [], [], ["--max-time", "1h"], ["--ttl", "1h"], ["--grace", "1h"]])
+    return passes + story.random.choice([[], [], [], ["--max-time", "1h"], ["--ttl", "1h"], ["--grace", "1h"], ["--on-lost", "term"]])
 
 
 def succeed(story, job):
@@ -72,6 +72,29 @@ def force(story, job):
     return story.hold_ends(job)
 
 
+def stop(story, job):
+    """SIGTERM goes to guard, as from timeout(1), or to all its processes, as from systemd. The command answers it with 0."""
+    if not job.run:
+        hang(story, job)
+    if hangs(job):
+        others = marked(job.run.mark) if story.random.random() < 0.5 else []
+        story.note(f"SIGTERM goes to guard{' and all its processes' if others else ''}", job)
+        send([job.run.process.pid, *others], signal.SIGTERM)
+        story.command_ends(job, 0, stopped=True)
+        story.hold_ends(job)
+
+
+def interrupt(story, job):
+    """The command answers SIGHUP or SIGINT with 0, which is a success."""
+    if not hangs(job):
+        return False
+    number = story.random.choice([signal.SIGHUP, signal.SIGINT])
+    story.note(f"{number.name} goes to guard", job)
+    send([job.run.process.pid], number)
+    story.command_ends(job, 0)
+    return story.hold_ends(job)
+
+
 def agent(story, job, code=None):
     """The command leaves a process that keeps the lock."""
     user, program = user_of(story, job), story.random.choice(["sleep", "hidden-sleep"])
@@ -113,8 +136,21 @@ def kill(story, job):
 
 
 def by_hand(story, job):
-    """A run without --overdue-after counts for its user's job, and for no other user's."""
-    story.once(job, story.random.choice([ROOT, ADA]), story.random.choice([0, 0, 3]), watched=False)
+    """A run without --overdue-after counts for its user's job, and for no other user's. If that user watches it, it needs --every."""
+    user = story.random.choice([ROOT, ADA])
+    story.once(job, user, story.random.choice([0, 0, 3]), [] if job.is_run(user, False) else ["--every", "1ms"], watched=False)
+
+
+def visit(story, job):
+    """A job's user takes its lock for another command, such as a restore. That may be refused, end, hang or leave an agent."""
+    user, code = user_of(story, job), story.random.choice([0, 0, 3])
+    way, flags = story.random.choice(["ends", "ends", "hangs", "agent"]), flags_of(story, user)
+    if way == "ends":
+        story.once(job, user, code, flags, watched=False)
+    elif way == "hangs":
+        story.start(job, user, HANG, flags, watched=False)
+    elif story.start(job, user, f"sleep infinity >/dev/null & echo $!; exit {code}", flags, watched=False):
+        story.command_ends(job, code)
 
 
 def silent(story, job):
@@ -138,6 +174,15 @@ def lease(story, job):
         story.lokt(job, "lock", job.name, "30d", "--owner", "person", user=job.lease)
     else:
         return False
+    return True
+
+
+def lease_exit(story, job):
+    """A job's user ends a plain lease with an exit code. That changes nothing."""
+    if job.lease is None or job.is_run(job.lease, False):
+        return False
+    story.lokt(job, "unlock", job.name, "--owner", "person", "--exit", story.random.choice("03"), user=job.lease)
+    job.lease = None
     return True
 
 
@@ -214,5 +259,5 @@ def ack(story, job):
 
 
 PLAIN = {succeed: 30, fail: 5, hang: 3, finish: 12, force: 1, lease: 2, silent: 2, by_hand: 3}
-WEIGHTS = PLAIN | {agent: 7, agent_end: 15, container: 2, kill: 2,
+WEIGHTS = PLAIN | {agent: 7, agent_end: 15, container: 2, kill: 2, stop: 3, interrupt: 3, visit: 10, lease_exit: 6,
                    freeze: 3, refused: 20, thaw: 12, retime: 4, declare: 0.7, install: 6, ack: 6}

@@ -98,12 +98,13 @@ def power(story, _judge):
 
 
 def reboot(story, judge):
-    """A host of a cluster loses its power under a job with --grace. Once it is back, that run is trouble, while its lease stays."""
+    """A host of a cluster loses its power under a job with --grace. Once it is back, that run is trouble, while its lease stays.
+    A command that only uses the job's lock is no trouble."""
     jobs = [job for job in story.jobs if not job.busy and not job.freezes]
     if not jobs or not story.lab.etcd:
         return False
     job = story.random.choice(jobs)
-    run = story.start(job, job_events.user_of(story, job), job_events.HANG, ["--grace", "1h"])
+    run = story.start(job, job_events.user_of(story, job), job_events.HANG, ["--grace", "1h"], watched=story.random.random() < 0.7)
     for other in running(story, run.host):
         if other is not job:
             (job_events.finish if job_events.hangs(other) else job_events.agent_end)(story, other)
@@ -113,7 +114,8 @@ def reboot(story, judge):
     story.session_end(run.host)
     run.host.reboot()
     run.host.start()
-    job.fail(run.user)
+    if job.is_run(run.user, job.marked):
+        job.fail(run.user)
     judge.look(story, "reboot")
     if not story.host().held(job.name):
         raise RuntimeError(f"the lease of {job.name} has ended with the reboot")

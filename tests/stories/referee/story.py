@@ -4,6 +4,7 @@ updates the expected results in truth.py."""
 import dataclasses
 import itertools
 import random
+import signal
 import subprocess
 import time
 from typing import Any, Optional
@@ -134,6 +135,7 @@ class Story:
 
     def start(self, job, user, script, flags=(), watched=True, wrapper=()):
         """Starts a script that first prints a line. Returns its run, or None if the lock was refused."""
+        marked = watched or "--every" in flags
         passes = LABEL if "--ignore-freeze" in flags else None
         free = not job.busy and all(passes and freeze.label == passes for freeze in job.freezes)
         words = [*wrapper, *self.guard(job, user, flags, watched), "sh", "-c", script]
@@ -151,24 +153,28 @@ class Story:
         if not free:
             if job.freezes:
                 job.refused_at[user] = time.monotonic()
-            job.refuse(user, passes)
+            if job.is_run(user, marked):
+                job.refuse(user, passes)
             return None
+        job.marked = marked
         job.run, job.holder = Run(user, host, mark, process, said.strip(), "--grace" in flags and bool(self.lab.etcd)), user
         return job.run
 
-    def command_ends(self, job, code):
-        """Waits until guard has returned with this code. A failure counts at once."""
+    def command_ends(self, job, code, stopped=False):
+        """Waits until guard has returned with this code. A failure counts at once, and a run that SIGTERM has `stopped` is one."""
         run = job.run
         if run.process.wait(servers.PATIENCE) != code:
             raise RuntimeError(f"guard of {job.name} exited with {run.process.returncode}, not {code}")
-        run.code, run.ended = code, self.hours
-        if code != 0:
+        run.code, run.ended = 128 + signal.SIGTERM if stopped else code, self.hours
+        if run.code != 0 and job.is_run(run.user, job.marked):
             job.fail(run.user)
 
     def hold_ends(self, job, seen=True):
         """Waits until the lock is free. A success counts then. `seen` is false if Lokt may have missed the outcome."""
         run, job.run, job.holder = job.run, None, None
         self.await_free(job)
+        if not job.is_run(run.user, job.marked):
+            return
         if run.code is None:
             job.fail(run.user)
         elif run.code == 0:

@@ -120,6 +120,7 @@ class Name:
         self.watches: dict[Optional[int], list[Reading]] = {}  # by user
         self.freezes: list[Freeze] = []
         self.holder: Optional[int] = None  # the user who holds it, other than by a plain lease
+        self.marked = False  # that hold has --overdue-after or --every
         self.unwatched_failure = False  # a user without a watch has failed, and nobody has succeeded since
 
     @property
@@ -130,6 +131,11 @@ class Name:
         """Returns the key of the watch for which this user's runs count."""
         return ALL if self.declared else user
 
+    def is_run(self, user, marked):
+        """Returns false if a request only uses the lock of its user's watched job. `marked` says whether it has --overdue-after
+        or --every. A declared watch has replaced the users' own, so it counts every request."""
+        return marked or user not in self.watches
+
     def readings(self, user):
         return self.watches.get(self.job(user), [])
 
@@ -138,7 +144,7 @@ class Name:
         return [freeze for freeze in self.freezes if job is ALL or freeze.user in (ROOT, job)]
 
     def holds(self, job):
-        return self.holder is not None and self.job(self.holder) == job
+        return self.holder is not None and self.job(self.holder) == job and self.is_run(self.holder, self.marked)
 
     def verdict(self, job):
         """Returns true for trouble, false for none, and None if the rules allow both."""

@@ -13,7 +13,7 @@ import time
 from pathlib import Path
 from typing import Any, Iterator, Optional
 
-from servers import PATIENCE, until
+from servers import PATIENCE, status, until
 
 from .outcomes import Json
 from .site import Site
@@ -73,6 +73,7 @@ class Attempt:
     ending: Ending
     overdue_ms: int
     label: str
+    has_visitors: bool  # under the mount's rules, a request without the option only uses the lock of a watched job
     token: int = 0
     begun: float = dataclasses.field(default_factory=time.time)
 
@@ -83,6 +84,8 @@ class Attempt:
     def predict(self, before: Json, record: Json, host: str) -> Json:
         """Returns the facts after this run. It takes only times from `record`."""
         after, ending, found = dict(before), self.ending, facts(record)
+        if self.has_visitors and before["overdue_ms"] and not self.overdue_ms:
+            return after
         fresh_due = plain_due(record) if record.get("watch") else None
         if self.overdue_ms not in (0, before["overdue_ms"]):
             after.update(overdue_ms=self.overdue_ms, changed=before["changed"] or self.moment(found["changed"]))
@@ -152,17 +155,22 @@ class Regulars:
         return job
 
     def attempt(self, ending: Ending, overdue_ms: int) -> Attempt:
-        return Attempt(self.random.choice(list(self.site.mounts)), ending, overdue_ms, f"run{next(self.numbers)}")
+        host = self.random.choice(list(self.site.mounts))
+        return Attempt(host, ending, overdue_ms, f"run{next(self.numbers)}", self.has_visitors(host))
+
+    def has_visitors(self, host: str) -> bool:
+        return bool(status(self.site.mounts[host].path)["log"].get("settings", {}).get("rules", 0) >= 7)
 
     def run(self, name: str, ending: Ending, overdue_ms: int) -> None:
-        """A job whose host was starved meanwhile is given up, since the proof cannot know its record."""
+        """A job is given up if its host was starved or the rules rose meanwhile, since the proof cannot know its record."""
         if name not in self.records:
             return
         attempt, lost = self.attempt(ending, overdue_ms), self.site.lost_sessions()
         job = self.start(name, attempt)
         job.communicate(timeout=PATIENCE)
         found = self.await_record(name, attempt.host)
-        if job.returncode == ending.code and attempt.token and self.site.lost_sessions() == lost:
+        undisturbed = self.site.lost_sessions() == lost and self.has_visitors(attempt.host) == attempt.has_visitors
+        if job.returncode == ending.code and attempt.token and undisturbed:
             self.judge(name, attempt, found)
         else:
             del self.records[name]
