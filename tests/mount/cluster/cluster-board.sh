@@ -22,7 +22,7 @@ told "@a: exit 3"
 code 0 jobs --html
 told '<b>maria on a</b>'
 code 0 jobs --forget blocked
-code 0 guard billing -- true
+code 0 guard billing --overdue-after 400d -- true
 on a
 code 0 jobs --trouble
 code 0 jobs --html

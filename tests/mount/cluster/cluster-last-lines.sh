@@ -22,11 +22,11 @@ for flag in --try --grace=1m; do
 done
 
 # ---- a later failure elsewhere hides them, and a success makes them stale ----
-code 1 guard billing -- false
+code 1 guard billing --overdue-after 1h -- false
 on a
 code 0 why billing
 told "ssh b lokt why billing"
 refute "the lines of an earlier run" grep database "$T/said"
-code 0 guard billing --mount "$T/b" -- true
+code 0 guard billing --overdue-after 1h --mount "$T/b" -- true
 code 0 why billing
 refute "the lines after a success" grep -r database "$T/said" "$HOME"

@@ -86,6 +86,6 @@ for name in plain unwatched; do
 	told "its host a crashed"
 done
 code 0 unlock plain
-code 0 guard plain -- true
+code 0 guard plain --overdue-after 1d -- true
 code 0 why plain
 refute "why names the outage after a success" grep "cut off" "$T/said"

@@ -40,7 +40,7 @@ host_start a session_ttl=2m
 run backup@overdue=1h "exit 0"
 run retired "exit 0"
 host_start b session_ttl=2m
-run backup "exit 2"
+run backup@overdue=1h "exit 2"
 on a
 run fresh "exit 0"
 on b

@@ -86,6 +86,7 @@ advice_follow() {
 	lifted=${lifted%% *} lifted=${lifted//\'/}
 	case ${1#for *: } in
 	"takes it"* | *"at once") kind=take && follow runs ;;
+	"repeats the job"*) kind=repeat && follow runs ;;
 	"waits for "*) kind='wait' && follow waits ;;
 	"passes the freeze"*) kind=pass && follow runs ;;
 	"follows its events") follow follows && return ;;
@@ -119,7 +120,7 @@ advised() {
 		[[ $line =~ ^\ \ (lokt\ .*[^ ])\ \ +([^ ].*)$ ]] || continue
 		command=${BASH_REMATCH[1]}
 		advice_follow "${BASH_REMATCH[2]}"
-	done 7< <(grep -v 'takes it and' advice; grep 'takes it and' advice) # a success would end the caller's alert
+	done 7< <(grep -v 'takes it and\|repeats' advice; grep 'takes it and\|repeats' advice) # a success would end the caller's alert
 	same "$role: the advice in: $(<advice)" "${wanted[$role]}" "$(xargs <offered)"
 	if [ $role = stranger ] && [ -e "$M/declared/$name" ]; then
 		check "a stranger is not told so: $(<advice)" grep -q 'may not take' advice
@@ -216,7 +217,7 @@ scene_failed() {
 		refute "a job fails" as $user lokt guard $name --overdue-after 1h -- false
 	done
 	declared
-	advised "ack ack take" "ack ack take" "ack ack take" "ack take" ack
+	advised "ack ack repeat take" "ack ack repeat take" "ack ack repeat take" "ack repeat take" ack
 }
 
 # The colleague's job of the same name is healthy. The --forget of an admin or an owner would end its watch too.
@@ -225,7 +226,7 @@ scene_retired() {
 	check "$role runs a job" as $who lokt guard $name --overdue-after 1s -- true
 	declared
 	wait_until 5 grep -q '"trouble":true' "$M/jobs/$name" || fail "the job is not overdue"
-	advised "ack take" "ack take" "ack forget take" "ack forget take" "ack forget"
+	advised "ack repeat take" "ack repeat take" "ack forget repeat take" "ack forget repeat take" "ack forget"
 }
 
 # A declaration takes the right from a user whose hold has the label of two colleagues.

@@ -33,7 +33,7 @@ for next in new newer; do
 	code 0 import saved
 	same "after the import into $next" "$wanted" "$(verdicts)"
 done
-run failed 'exit 0'
+run failed@overdue=1h 'exit 0'
 code 0 import saved
 same "a later success counts" false "$(record failed .trouble)"
 

@@ -11,7 +11,7 @@ lokt_start
 run backup@overdue=1h 'exit 0'
 
 printf '%12d' 0 5 >"$T/fault"
-echo exit 3 >"$L/backup" || fail "the job does not run"
+echo exit 3 >"$L/backup@overdue=1h" || fail "the job does not run"
 wait_until 10 grep -qx 'lokt_log_writable 0' "$M/metrics" || fail "the failure is not synced"
 printf '%12d' 0 0 >"$T/fault"
 wait_until 10 grep -qx 'lokt_log_writable 1' "$M/metrics" || fail "the log does not recover"

@@ -43,7 +43,7 @@ code 0 guard backup --overdue-after 1h -- true
 chat
 told "Lokt on $(uname -n): no job is in trouble"
 
-code 3 guard backup -- sh -c 'echo swordfish >&2; exit 3'
+code 3 guard backup --overdue-after 1h -- sh -c 'echo swordfish >&2; exit 3'
 for status in 500 302; do
 	refute "a hook's $status counts as a delivery" cron https "s,/200,/$status,"
 done
@@ -52,7 +52,7 @@ told "backup: failed (exit 3"
 refute "the job's output is sent" grep swordfish said
 cron - >said
 told "backup: failed (exit 3"
-code 4 guard backup -- sh -c 'exit 4'
+code 4 guard backup --overdue-after 1h -- sh -c 'exit 4'
 chat
 same "the message and the mail for a new NOW" "" "$(cat said && cron -)"
 

@@ -30,7 +30,7 @@ for user in root nobody; do
 	hardened 7 "lokt guard $user --overdue-after 1h --max-time 1h -- sh -c 'exit 7'"
 	hardened 2 "lokt jobs --trouble $user"
 	hardened 0 "lokt jobs && lokt jobs --html && lokt why $user && lokt status"
-	hardened 0 "export HOME=/run/kept; lokt guard $user -- sh -c 'echo broken; exit 7' >~/log 2>&1 || lokt why $user" RuntimeDirectory=kept
+	hardened 0 "export HOME=/run/kept; lokt guard $user --overdue-after 1h -- sh -c 'echo broken; exit 7' >~/log 2>&1 || lokt why $user" RuntimeDirectory=kept
 	told "| broken"
 	hardened 0 "lokt lock $user 1m && lokt renew $user && lokt unlock $user" ReadWritePaths=/mnt/lokt
 	hardened 0 'lokt doctor'

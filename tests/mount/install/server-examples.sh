@@ -82,7 +82,7 @@ cancels() {
 
 # systemd signals each process, and a shell the process group.
 drains() {
-	code 1 guard "$name" --overdue-after 1h -- false
+	code 1 guard "$name" -- false
 	tell lock got
 	shows '.state == "held"'
 	kill -TERM -- "-$server" "$(status "$name" .holder.pid)"

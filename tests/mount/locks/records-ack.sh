@@ -19,7 +19,7 @@ same "the record" "[false,1,$EUID]" "$(record backup '[.trouble, .failures, .wat
 echo ack >"$M/jobs/backup" || fail "an ack without trouble is refused"
 same "one line" 1 "$(count ".event == \"ack\" and .job_uid == $EUID")"
 
-run backup 'exit 4'
+run backup@overdue=1h 'exit 4'
 same "the next failure" '[true,null]' "$(record backup '[.trouble, .watch.acked]')"
 echo ack >"$M/jobs/backup@uid=$EUID" || fail "an ack for one user is refused"
 same "its effect" false "$(record "backup@uid=$EUID" .trouble)"

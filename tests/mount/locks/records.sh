@@ -57,7 +57,7 @@ let_go "$holder"
 echo 1h >"$M/freezes/late"
 same "a freeze excuses it" "true true false" "$(record late '.watch.overdue, .watch.excused, .trouble')"
 rm "$M/freezes/late"
-run late "exit 1"
+run late@overdue=1ms "exit 1"
 echo 1h >"$M/freezes/@all"
 same "but no failure" "true true" "$(record late '.watch.excused, .trouble')"
 rm "$M/freezes/@all"
@@ -69,7 +69,7 @@ same "a success ends the trouble" "false null" "$(record late '.trouble, .watch.
 : >"$M/leases/db+web@overdue=2h"
 same "each name of a group is watched" "7200000 7200000" "$(record db .watch.overdue_ms) $(record web .watch.overdue_ms)"
 rm "$M/leases/db+web@exit=4"
-run web "exit 0"
+run web@overdue=2h "exit 0"
 same "and has its own runs" "f 4 fs" "$(record db '.runs, .last.exit') $(record web .runs)"
 
 # ---- the folder, and the metrics ----

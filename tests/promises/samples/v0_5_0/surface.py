@@ -71,7 +71,7 @@ lokt freeze c-excused 1h
 lokt lock c-skipped 1h --owner o
 watch c-skipped
 watch c-running
-lokt lock c-running 1h
+lokt lock c-running 1h --overdue-after 300ms
 lokt lock c-new 1h --overdue-after 1h
 ada lokt guard c-frozen --overdue-after 1ms -- true
 bob lokt lock c-frozen 1h
@@ -121,7 +121,7 @@ def outputs() -> Outputs:
 def with_mount() -> Outputs:
     sh("lokt jobs --trouble", 3)
     fill(1)
-    sh(RUN + "run env late-good '' 0")
+    sh(RUN + "run env late-good '--overdue-after 26h' 0")
     files()
     for code, command in EXIT_CODES:
         sh(command, code)
