@@ -12,6 +12,7 @@ class Hook(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         body = self.rfile.read(int(self.headers["Content-Length"]))
         if self.path == "/never":
+            open("hanging", "w").close()
             time.sleep(900)
         with open("posted." + self.headers["Content-Type"].split("/")[1], "wb") as file:
             file.write(body)
@@ -23,29 +24,39 @@ print(server.server_port, flush=True)
 server.serve_forever()' >port 2>hook.log &
 wait_until 10 test -s port || fail "no hook: $(<hook.log)"
 
+url=http://127.0.0.1:$(<port)
+HOME=$T sh -ec "$(grep -o '(umask.*chat-hook)' "$lib_tree/tools/docs/lokt-jobs.7.md" | sed "s,https://[^']*,$url/200,")"
+same "the mode of the webhook's file" 600 "$(stat -c %a .chat-hook)"
+
 # cron PATTERN [EDIT]: runs the page's line.
 cron() {
-	sh -c "$(grep "^\*.*chat-alert.sh $1" "$lib_tree/tools/docs/lokt-jobs.7.md" |
-		sed -E "s/^(\S+ +){5}//; s,https://\S+,http://127.0.0.1:$(<port)/200,; ${2-}")"
+	sh -c "$(grep "^\*.*chat-alert.sh $1" "$lib_tree/tools/docs/lokt-jobs.7.md" | sed -E "s/^(\S+ +){5}//; ${2-}")"
 }
 
 # chat [KEY]: puts the message that the chat shows into the file said.
 chat() {
 	rm -f posted.*
-	check "the line" cron https "s/text$/${1:-text}/"
+	check "the line" cron .chat-hook "s/text$/${1:-text}/"
 	{ [ ! -e posted.json ] || command jq -er ".${1:-text}" posted.json; } >said || fail "bad JSON: $(<posted.json)"
 }
 
 lokt_start
-cron https 's,/200,/never,; s/.trouble/.hung/' 2>hung.said &
+printf '%s\r\n' "$url/never" >slow-hook
+cron .chat-hook 's/.chat-hook .trouble/slow-hook .hung/' 2>hung.said &
 hung=$!
+wait_until 10 test -e hanging || fail "the hook gets no request: $(<hung.said)"
+echo "$url" >secret
+same "processes that show the URL" "" "$(grep -lsFf secret /proc/[0-9]*/cmdline)"
+for file in .missing /dev/null; do
+	refute "$file counts as a hook" cron .chat-hook "s,.chat-hook,$file,"
+done
 code 0 guard backup --overdue-after 1h -- true
 chat
 told "Lokt on $(uname -n): no job is in trouble"
 
 code 3 guard backup --overdue-after 1h -- sh -c 'echo swordfish >&2; exit 3'
 for status in 500 302; do
-	refute "a hook's $status counts as a delivery" cron https "s,/200,/$status,"
+	refute "a hook's $status counts as a delivery" cron .chat-hook "s,.chat-hook,$url/$status,"
 done
 chat
 told "backup: failed (exit 3"
@@ -56,7 +67,7 @@ code 4 guard backup --overdue-after 1h -- sh -c 'exit 4'
 chat
 same "the message and the mail for a new NOW" "" "$(cat said && cron -)"
 
-check "a line without a key" cron https 's/.trouble text/.bare/'
+check "a line with the URL itself, and without a key" cron .chat-hook "s,.chat-hook .trouble text,$url/200 .bare,"
 same "its body" "backup exit=2" "$(<posted.x-www-form-urlencoded)"
 
 code 0 lock late 1h --owner other --reason $'"é\\ ```  @all <!here>\ta'
