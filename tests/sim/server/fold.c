@@ -153,7 +153,7 @@ void fold_hold_begin(struct fold *fold, struct json object)
 	hold->token = json_number(object, "token");
 	hold->lease = json_value(object, "kind", kind) && strcmp(kind, "lease") == 0;
 	hold->marked = json_number(object, "guard");
-	hold->job = json_number(object, "job");
+	hold->born_job = hold->job = json_number(object, "job");
 	hold->early = outcome_of(object);
 	json_value(object, "outcome_ts", hold->early_ts);
 }

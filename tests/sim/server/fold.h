@@ -56,7 +56,8 @@ struct json {
 struct fold_hold {
 	unsigned long long token;
 	bool lease, marked;
-	bool job; /* it is a run even at a name that its user watches */
+	bool job;      /* it is a run even at a name that its user watches */
+	bool born_job; /* the same at its grant, before any job has re-entered it */
 	/* How the job ended, if it reported that before releasing the hold: 's' for success, 'f' for failure. 0 if it
 	 * reported nothing. */
 	char early;
