@@ -301,12 +301,12 @@ same "the idioms of each file" "$(
 		3 tools/docs/lokt-cluster.7.md
 		6 tools/docs/lokt-cron.7.md
 		1 tools/docs/lokt-guard.7.md
-		14 tools/docs/lokt-jobs.7.md
+		15 tools/docs/lokt-jobs.7.md
 		6 tools/docs/lokt.1.md
 		20 tools/docs/lokt.5.md
 	END
 )" "$(printf '%s\n' "${origins[@]}" | sort | uniq -c | sed 's/^ *//')"
-same "those that take something, and those with files alone" "80 30" "${#takers[@]} $alone"
+same "those that take something, and those with files alone" "81 30" "${#takers[@]} $alone"
 
 # ---- refusals, and the end of the mount ----
 
