@@ -31,11 +31,9 @@ static void last_note(struct figures *figures, const struct run *run)
 	}
 }
 
-/* Removes a grant that was undone (run::returned) from the figures. Its waiting time stays counted, since the request
- * did wait. */
-static void grant_uncount(struct figures *figures, const struct run *run)
+/* Removes a hold that has turned out to be no run from figures::last and figures::before. */
+static void last_forget(struct figures *figures, const struct run *run)
 {
-	figures->grants -= figures->grants > 0;
 	if (run->token == figures->last.token)
 		figures->last = figures->before;
 	if (figures->before.token == figures->last.token || figures->before.token == run->token)
@@ -50,18 +48,24 @@ static void refusals_count(struct figures *figures, const struct run *run)
 			figures->refused[i] += run->count;
 }
 
-/* Counts one event of a run in `figures`. Returns false if there is no memory. */
-static bool figures_add(struct figures *figures, const struct run *run)
+/* Counts one event of a run in the `figures` of the lock `name`. Returns false if there is no memory. */
+static bool figures_add(struct figures *figures, const char *name, const struct run *run)
 {
+	const bool visitor = run_is_visitor(run, name);
+
+	/* The waiting time of a grant that was undone stays counted, since the request did wait. */
 	if (run->returned) {
-		grant_uncount(figures, run);
+		figures->grants -= figures->grants > 0;
+		last_forget(figures, run);
 		return true;
 	}
-	figures->failed += run_counts(run) && run_result(run) == RUN_FAILED;
-	figures->lost += run_counts(run) && run->lost;
+	figures->failed += !visitor && run_counts(run) && run_result(run) == RUN_FAILED;
+	figures->lost += !visitor && run_counts(run) && run->lost;
 	if (run->state == RUN_OUTCOME)
 		return true;
-	if (run->state <= RUN_HELD)
+	if (run->state <= RUN_HELD && visitor)
+		last_forget(figures, run);
+	else if (run->state <= RUN_HELD)
 		last_note(figures, run);
 	if (run->state != RUN_WAITING && run->waited_ms >= 0 &&
 		!histogram_add(&figures->all_waits, (uint64_t)run->waited_ms))
@@ -156,7 +160,7 @@ void tally_add(struct tally *tally, const char *name, const struct run *run)
 		return;
 	struct figures *figures = figures_get(tally, name);
 
-	tally->failed |= !figures || !figures_add(figures, run);
+	tally->failed |= !figures || !figures_add(figures, name, run);
 }
 
 void tally_restart(struct tally *tally)
