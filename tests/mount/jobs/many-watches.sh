@@ -24,6 +24,10 @@ code 3 jobs --trouble --json
 code 3 jobs --trouble 'ex*'
 code 0 jobs --trouble 'w*'
 code 0 jobs
+code 0 jobs --html
+told '<title>3 jobs lack a watch'
+code 0 jobs --html 'w*'
+told '<title>The selected watched jobs are well'
 code 0 export
 told "left without a watch are not exported"
 code 1 guard w1 -q --overdue-after 1h -- false

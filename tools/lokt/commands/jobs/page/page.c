@@ -85,6 +85,9 @@ static const char *verdict_spell(
 	} else if (counts->trouble > 0) {
 		snprintf(out, LINE_TEXT, "%zu job%s in trouble", counts->trouble,
 			counts->trouble == 1 ? "" : "s");
+	} else if (page->wanting > 0) {
+		snprintf(out, LINE_TEXT, "%zu %s a watch", page->wanting,
+			page->wanting == 1 ? "job lacks" : "jobs lack");
 	} else if (counts->unmatched > 0) {
 		snprintf(out, LINE_TEXT, "%zu %s no job", counts->unmatched,
 			counts->unmatched == 1 ? "name matches" : "names match");

@@ -16,7 +16,8 @@ struct page {
 	/* The names and prefixes that have selected the rows. `npatterns` is 0 if the page is about all jobs. */
 	char *const *patterns;
 	int npatterns;
-	size_t more; /* the number of rows that were left out, which --all would show */
+	size_t wanting; /* how many of the selected jobs have asked for a watch, and have none */
+	size_t more;    /* the number of rows that were left out, which --all would show */
 	/* When the timeline begins, in ms since 1970; NULL for the default. */
 	const int64_t *since_ms;
 };
