@@ -129,5 +129,5 @@ int main(int argc, char **argv)
 		return prober_run(argv[2]);
 	if (argc > 1 && is_role(argv[1]))
 		return role_play(argv[1], argc - 1, argv + 1);
-	return begin(argc, argv);
+	return options_spelling_check(argc, argv) ? begin(argc, argv) : OPTIONS_USAGE;
 }

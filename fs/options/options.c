@@ -20,6 +20,14 @@
 #include "mount_options.h"
 #include "option_def.h"
 
+#define LETTERS "fdhVo:"
+
+static const struct option longs[] = {{"foreground", no_argument, NULL, 'f'},
+	{"debug", no_argument, NULL, 'd'}, {"help", no_argument, NULL, 'h'},
+	{"version", no_argument, NULL, 'V'}, {"upgrade", no_argument, NULL, 'U'},
+	{"state", required_argument, NULL, 's'}, {"admins", required_argument, NULL, 'a'},
+	{"base", required_argument, NULL, 'b'}, {"options", no_argument, NULL, 'R'}, {0}};
+
 static const char usage[] =
 	"usage: loktfs [-f] [-d] [-o OPTIONS] [SOURCE] MOUNTPOINT\n"
 	"       loktfs --upgrade MOUNTPOINT\n"
@@ -133,26 +141,24 @@ static int flag_refuse(const char *flag)
 	return OPTIONS_USAGE;
 }
 
-/* Returns the next flag as getopt_long() does, but returns 0 after a message if a long flag is abbreviated. */
-static int flag_next(int argc, char **argv)
+bool options_spelling_check(int argc, char **argv)
 {
-	static const struct option longs[] = {{"foreground", no_argument, NULL, 'f'},
-		{"debug", no_argument, NULL, 'd'}, {"help", no_argument, NULL, 'h'},
-		{"version", no_argument, NULL, 'V'}, {"upgrade", no_argument, NULL, 'U'},
-		{"state", required_argument, NULL, 's'}, {"admins", required_argument, NULL, 'a'},
-		{"base", required_argument, NULL, 'b'}, {"options", no_argument, NULL, 'R'}, {0}};
 	int named = -1;
-	const int c = getopt_long(argc, argv, "fdhVo:", longs, &named);
 
-	if (named < 0)
-		return c;
-	const char *text = argv[optind - 1] == optarg ? argv[optind - 2] : argv[optind - 1];
+	opterr = 0;
+	/* The dash keeps getopt_long() from reordering the arguments. */
+	for (; getopt_long(argc, argv, "-" LETTERS, longs, &named) != -1; named = -1) {
+		const char *text = argv[optind - 1] == optarg ? argv[optind - 2] : argv[optind - 1];
 
-	if (word_is_flag(text, longs[named].name))
-		return c;
-	message(LOG_ERR, "flags cannot be abbreviated; instead of '%.*s', write --%s",
-		(int)strcspn(text, "="), text, longs[named].name);
-	return 0;
+		if (named >= 0 && !word_is_flag(text, longs[named].name)) {
+			message(LOG_ERR,
+				"flags cannot be abbreviated; instead of '%.*s', write --%s",
+				(int)strcspn(text, "="), text, longs[named].name);
+			return false;
+		}
+	}
+	optind = 0;
+	return true;
 }
 
 int options_parse(struct options *options, int argc, char **argv)
@@ -166,9 +172,8 @@ int options_parse(struct options *options, int argc, char **argv)
 		if (def->preset)
 			def->parse(def, def->preset, options);
 	opterr = 0;
-	while ((c = flag_next(argc, argv)) != -1) {
+	while ((c = getopt_long(argc, argv, LETTERS, longs, NULL)) != -1) {
 		switch (c) {
-		case 0: return OPTIONS_USAGE;
 		case 'd': options->debug = true; /* fall through */
 		case 'f': options->foreground = true; break;
 		case 'U': options->upgrade = true; break;

@@ -41,6 +41,10 @@ struct options {
 	const char *commit, *commit_time;
 };
 
+/* Returns false after a message if a long flag is abbreviated. Call it before options_parse(), and only for a user's arguments. Those
+ * that a running daemon hands on in an upgrade cannot be corrected without an unmount. */
+bool options_spelling_check(int argc, char **argv);
+
 /* Reads the arguments. 0, or the exit code after a message: 64 for what is no usage, 1 for what
  * cannot be. */
 int options_parse(struct options *options, int argc, char **argv);
