@@ -29,3 +29,5 @@ refute "Python names an empty text" env PYTHONPATH="$lib_tree/examples" python3 
 for key in "''" undefined null; do
 	refute "JavaScript names $key" node -e "require(process.argv[1]).lockName($key)" "$lib_tree/examples/server.js"
 done
+same "JavaScript's names for numeric ids" "0 42" \
+	"$(node -p '[0, 42].map(require(process.argv[1]).lockName).join(" ")' "$lib_tree/examples/server.js")"
