@@ -19,7 +19,7 @@ case $key in *[!A-Za-z0-9_]*) usage ;; esac
 command -v lokt >/dev/null || { echo "chat-alert.sh: lokt is not found; set PATH in the crontab" >&2 && exit 1; }
 
 # No URL begins with a dot or a slash, so such an argument names a file even if that file is missing.
-if [ -f "$1" ] || [ "${1#[./]}" != "$1" ]; then
+if { [ "$1" != - ] && [ -f "$1" ]; } || [ "${1#[./]}" != "$1" ]; then
 	url=$(head -n 1 -- "$1" | tr -d '[:space:]')
 	[ -n "$url" ] || { echo "chat-alert.sh: cannot read a URL from $1; put your webhook's URL on its first line" >&2 && exit 1; }
 fi

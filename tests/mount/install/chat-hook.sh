@@ -67,6 +67,9 @@ code 4 guard backup --overdue-after 1h -- sh -c 'exit 4'
 chat
 same "the message and the mail for a new NOW" "" "$(cat said && cron -)"
 
+touch ./-
+check "the mail's line beside a file named -" cron - </dev/null
+
 check "a line with the URL itself, and without a key" cron .chat-hook "s,.chat-hook .trouble text,$url/200 .bare,"
 same "its body" "backup exit=2" "$(<posted.x-www-form-urlencoded)"
 
