@@ -15,6 +15,7 @@ trap 'exit 0' TERM
 trap ': >"$1.got"' HUP INT
 echo $$ >"$1.new" && mv "$1.new" "$1.pid"
 until [ -e "$1.go" ]; do sleep 0.05 & wait; done
+exit 0
 END
 chmod +x polite
 
