@@ -69,6 +69,18 @@ wait_until 5 eval '! pgrep -P "$warden"' || fail "the warden keeps a child"
 kill -CONT "${guards[straggler]}"
 stopped straggler
 
+# `timeout 1h ./script` leads the process group, signals it, and ends with the script. So it may be gone before guard looks.
+mkfifo expire
+"${lib_as[@]}" sh -c '"$0" guard timed -- ./polite timed & echo $! >timed-guard.pid; read -r _ <expire; kill 0' "$LOKT" &
+leader=$!
+works timed
+exec {expire}>expire
+kill -STOP "$(<timed-guard.pid)"
+exec {expire}>&-
+wait $leader 2>/dev/null
+kill -CONT "$(<timed-guard.pid)"
+outcome_is timed "[null,15]"
+
 guard outer -- "$LOKT" guard outer --reenter -- ./polite outer
 kill -TERM "${guards[outer]}"
 stopped outer

@@ -259,6 +259,9 @@ bool job_may_have_sent(pid_t pid, uid_t uid)
 
 	if (pid <= 0) /* the kernel, or a process outside the caller's pid namespace */
 		return false;
+	/* The group's leader is older than the job, and its pid is not reused while the group exists. */
+	if (pid == getpgrp())
+		return false;
 	while (at > 0 && at != self) {
 		const int64_t parent = process_parent(at);
 

@@ -71,7 +71,8 @@ size_t job_children(const struct job *job);
 
 /* Returns true if the sender of a signal may belong to the job, as after `kill 0`. `pid` and `uid` are from the signal's
  * siginfo_t. A sender of the caller's uid that is gone already counts as one of the job, because a subshell usually ends right
- * after its `kill 0`. systemd and timeout(1) outlive the job that they stop. */
+ * after its `kill 0`. The exception is the leader of the caller's process group, such as a timeout(1) that has ended with
+ * the script that started guard. */
 bool job_may_have_sent(pid_t pid, uid_t uid);
 
 /* Returns true if /proc shows that a descendant of the caller has a memfd with this name open. Spared processes count too,
