@@ -9,6 +9,7 @@
 /* The basic distance between two deltas is machine::checkpoint_work / DELTAS. */
 #define DELTAS 4
 #define FILE_COST 256 /* estimated bytes of a file in a delta, without its contents */
+#define JOB_COST 512  /* more than the bytes of a job's record in a delta */
 /* Storing a file's attributes takes about as long as storing this many bytes. */
 #define FILE_WORK 512
 /* Each claim delays the next delta by this many bytes of log, because every delta contains all claims. */
@@ -206,13 +207,20 @@ static uint64_t file_take(struct machine *machine, const struct node *node, uint
 	return to - from + FILE_WORK;
 }
 
+/* Returns how many more bytes of old files a delta takes along because it has the records of jobs. A quiet cluster does
+ * little work between two deltas, so it would otherwise keep hundreds of them, each with megabytes of records. */
+static uint64_t jobs_cost(const struct machine *machine)
+{
+	return rules_of(machine)->more_watches ? used_of(machine, LIMIT_JOBS) * JOB_COST : 0;
+}
+
 /* Stores the oldest files again in the next delta, so that a load needs fewer old deltas. Does so only while the deltas
  * to load are more than twice the size of the files plus machine::checkpoint_work, and adds only about as many bytes as
- * the work since the last checkpoint (rule "floor" in ../README.md). */
+ * the work since the last checkpoint, plus jobs_cost() (rule "floor" in ../README.md). */
 static void oldest_take(struct machine *machine)
 {
 	const uint64_t allowed = 2 * files_cost(machine) + machine->checkpoint_work;
-	const uint64_t most = machine->checkpoint.work;
+	const uint64_t most = machine->checkpoint.work + jobs_cost(machine);
 	const struct series *series = &machine->series;
 	const struct file_delta_span *span;
 

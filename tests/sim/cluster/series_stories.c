@@ -116,6 +116,34 @@ static void the_series_stays_short(void)
 	expect(store.used < 7 * live + 8 * work);
 }
 
+/* A quiet cluster does little work between two deltas, but each has all records of jobs. Here the revisions of another
+ * program make the deltas due. */
+static void watches_do_not_lengthen_the_series(void)
+{
+	const uint64_t work = hosts[0].config.checkpoint_work, live = LARGE + work / 4;
+	char spec[32];
+
+	for (int i = 0; i < 200; i++) {
+		sprintf(spec, "w%d@overdue=1h", i);
+		act_release_with(holder(0, spec)->process, OUTCOME_EXIT);
+	}
+	pass(TTL); /* a writer that is still busy would skip the next delta */
+	for (int i = 0; i < 40; i++) {
+		store.revision += 100000;
+		beats(0, 1);
+		await(TTL, newest().count == observer->checkpoint.count);
+		const struct checkpoint_ref mark = newest();
+
+		expect(judge_stored(&mark) < 3 * live + 2 * work);
+	}
+}
+
+static void the_floor_rises(void)
+{
+	the_series_stays_short();
+	watches_do_not_lengthen_the_series();
+}
+
 static void parts_delete(uint64_t count)
 {
 	char from[64], to[64];
@@ -159,7 +187,7 @@ static void a_damaged_delta_is_no_base(void)
 
 void (*const series_stories[])(void) = {
 	a_delta_has_what_changed,
-	the_series_stays_short,
+	the_floor_rises,
 	a_damaged_delta_is_no_base,
 	NULL,
 };
