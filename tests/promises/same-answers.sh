@@ -20,4 +20,4 @@ done
 for pid in "${pids[@]}"; do
 	wait "$pid" || exit
 done
-python3 -B -m answers.differences {OLD,NEW}/answers.json || fail "this build answers otherwise than $RELEASE"
+python3 -B -m answers.differences "$1" {OLD,NEW}/answers.json || fail "this build answers otherwise than $RELEASE"

@@ -1,6 +1,6 @@
 """Compares two files of ask.py. Fails unless their differences are exactly those of corrected.txt.
 
-    python3 -m answers.differences OLD NEW
+    python3 -m answers.differences single|cluster OLD NEW
 """
 import json
 import re
@@ -17,6 +17,9 @@ MASKED = re.compile(f"{TIMES}|{IDS}|{POSITIONS}|detail|advice")
 
 # Guard ends its labels with a random id, and each build has its own version number.
 IN_TEXTS = re.compile(r"[0-9a-f]{8,}|\d+\.\d+\.\d+")
+
+# A difference names no time of day, since corrected.txt could not list it.
+A_TIME = re.compile(r'"\d{4}-\d\d-\d\dT[\d:.]+Z"')
 
 
 def shown(value: Any) -> str:
@@ -36,17 +39,17 @@ def differences(path: str, old: Any, new: Any) -> Iterator[str]:
         for index, pair in enumerate(zip(old, new)):
             yield from differences(f"{path}[{index}]", *pair)
     elif shown(old) != shown(new):
-        yield f"{path} was {shown(old)}, and is {shown(new)}"
+        yield A_TIME.sub("a time", f"{path} was {shown(old)}, and is {shown(new)}")
 
 
-def corrected() -> Iterator[tuple[str, str]]:
-    """Yields each line of the list with each difference that is indented below it."""
+def corrected(kind: str) -> Iterator[tuple[str, str]]:
+    """Yields each line of the list with each difference that is indented below it. A single host has no member `cluster`."""
     line = ""
     for text in Path(__file__).with_name("corrected.txt").read_text().splitlines():
-        if text.startswith("\t"):
-            yield line, text.strip()
-        else:
+        if not text.startswith("\t"):
             line = text
+        elif kind == "cluster" or ".cluster." not in text:
+            yield line, text.strip()
 
 
 def report(title: str, pairs: list[tuple[str, str]]) -> None:
@@ -54,10 +57,10 @@ def report(title: str, pairs: list[tuple[str, str]]) -> None:
         print(f"FAIL: {title}\n{line}", *(text for owner, text in pairs if owner == line), sep="\n\t")
 
 
-def main(*paths: str) -> int:
+def main(kind: str, *paths: str) -> int:
     old, new = (json.loads(Path(path).read_text()) for path in paths)
     found = [(line, text) for (line, before), (_, after) in zip(old, new, strict=True) for text in differences("", before, after)]
-    listed = list(corrected())
+    listed = list(corrected(kind))
     report("the answer has changed", [pair for pair in found if pair not in listed])
     report("corrected.txt has a difference that did not occur", [pair for pair in listed if pair not in found])
     print(f"{len(old)} lines, of which {len(dict(found))} differ")
