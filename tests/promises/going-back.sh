@@ -99,6 +99,7 @@ cluster() {
 		host $name
 		$who 0 lokt mount "$M" -o "cluster=prod,$ETCD_OPTIONS,host=$name,lease_ttl=7m"
 	done
+	same "the rules" "$(sed -n 's/^#define RULES //p' "$lib_tree/core/state/settings.h")" "$(jq .cluster.rules "$M/status.json")"
 	state_make
 	for name in a b; do
 		host $name

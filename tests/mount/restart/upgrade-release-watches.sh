@@ -21,14 +21,14 @@ backup_and_restore() {
 	settled
 }
 
-# mixed_start OLD NEW [OPTIONS]: begins a cluster with a host of the release, and adds one of this build.
+# mixed_start CLUSTER OLD NEW [OPTIONS]: begins a cluster with a host of the release that has the options, and adds one of this build.
 mixed_start() {
-	LOKTFS=$OLD/loktfs host_start "$1" "session_ttl=1m${3:+,$3}"
-	LOKTFS=$NEW/loktfs host_start "$2" session_ttl=1m
+	LOKTFS=$OLD/loktfs host_start "$2" "cluster=$1,session_ttl=1m${4:+,$4}"
+	LOKTFS=$NEW/loktfs host_start "$3" "cluster=$1,session_ttl=1m"
 }
 
 etcd_start 1 --unsafe-no-fsync
-mixed_start a b
+mixed_start default a b
 in_force 6 256/1024
 watches_set 257
 backup_and_restore
@@ -49,10 +49,16 @@ same "the jobs of both hosts" "$(records)" "$(on a && records)"
 wait_until 5 logs_agree a b || fail "the logs differ: $(diff a/audit.jsonl b/audit.jsonl)"
 code 0 audit verify --mount "$M"
 
+# An upgrade keeps a value that an admin has chosen.
+mixed_start kept e f max_jobs=300
+in_force 6 300/1200
+on e && upgrade
+in_force "$RULES" 300/1200
+
 # The rules also rise when the last old host leaves.
-mixed_start c d cluster=chosen,max_jobs=2
+mixed_start chosen c d max_jobs=2
 in_force 6 2/8
-on c && lokt_stop
+at c && lokt_stop
 on d && in_force "$RULES" 2/8
 watches_set 3
 code 3 jobs --mount "$M" --trouble
