@@ -19,9 +19,15 @@ lokt_start max_jobs=256
 code 0 jobs --trouble
 code 0 guard extra+retired+declared -q --overdue-after 1h -- true
 code 3 jobs --trouble
-told "extra ($(id -un)) asked for a watch, but has none"
+for name in extra retired declared; do
+	told "$name ($(id -un)) asked for a watch, but has none"
+done
+told "the mount had no room for more watches; raise loktfs -o max_jobs=, or forget retired jobs, and the next run gets its watch"
+told "jobs --forget NAME"
 code 3 jobs --trouble --json
 code 3 jobs --trouble 'ex*'
+told "extra ($(id -un)) asked for a watch"
+refute "it names a job that was not asked for" grep 'retired (' "$T/said"
 code 0 jobs --trouble 'w*'
 code 0 jobs
 code 0 jobs --html
@@ -39,6 +45,7 @@ code 0 jobs --ack w1
 lokt_stop
 lokt_start
 code 3 jobs --trouble
+told "asked for a watch"
 code 0 jobs --forget retired
 code 0 declare declared --everyone --overdue-after 1h
 code 3 jobs --trouble
@@ -49,4 +56,4 @@ lokt_stop
 lokt_start max_jobs=1
 watches_set $((256 + 1025))
 code 3 jobs --trouble 'none*'
-told "lokt.more-jobs stands for further"
+told "lokt.more-jobs stands for further such jobs, too many to remember; forget it once they are watched"
