@@ -37,7 +37,9 @@ logs=("$S"/log.*)
 printf '{"seq":99999,"ts":"torn' >>"${logs[-1]}"
 printf 'rubbish\n' >"$S/tokens"
 # From here on one file has everything: the newest is what a daemon reads at its start.
-start 256M
+format=$(sed -nE '1s/.*"format":([0-9]+).*/\1/p' "${logs[0]}") max_jobs=
+((format < 9)) || max_jobs=,max_jobs=40
+start "256M$max_jobs"
 (exec 9>"$L/a+b")
 # leases: one's own, with a label, another user's, renewed, with the longest name
 echo 720h >"$M/leases/build"; echo 720h >>"$M/leases/build"; echo 720h >>"$M/leases/build"
@@ -94,11 +96,27 @@ if echo outcome exit 4 2>/dev/null >"$L/early@overdue=399d"; then
 	: >"$M/declared/hidden@overdue=1h"; rm "$M/declared/hidden@overdue=1h"
 	echo "build@token=$(grep -o '"token":[0-9]*' "$M/leases/build" | cut -d : -f 2) outcome exit 0" >"$M/renew"
 fi
+# Since format 9: visitors, which only use the lock of a job that has failed; runs as leases; and watches that max_jobs refuses.
+visits() { # SUFFIX of the names
+	local name
+	for name in visited leased reentered; do echo exit 5 >"$L/$name$1@overdue=399d"; done
+	echo outcome exit 0 >"$L/visited$1+beside$1"
+	: >"$M/leases/visited$1@ttl=720h"; no bash -c ': >"$1@try"' bash "$L/visited$1"
+	: >"$M/leases/leased$1@ttl=1h,overdue=399d"; rm "$M/leases/leased$1@exit=6"; : >"$M/leases/leased$1@ttl=720h,overdue=399d"
+	: >"$M/leases/reentered$1@ttl=720h"; : >"$M/leases/reentered$1@ttl=720h,overdue=399d,reenter"
+	user bash -c 'echo exit 0 >"$1@overdue=399d"' bash "$L/refused$1"
+	printf '%s\n' "visitor visited$1" "run leased$1" "run reentered$1" "wants refused$1" >>"$T/visits"
+}
+if ((format >= 9)); then
+	user bash -c 'for i in {2..40}; do : >"$1/fleet-$i@overdue=399d"; done' bash "$L" # this user watches build too
+	visits 1 # the next start puts these into a checkpoint
+fi
 # stop, a line that a kill cut short, start: corrupt-break
 umount "$M"; sleep 0.4
 logs=("$S"/log.*)
 printf '{"seq":99999,"ts":"torn' >>"${logs[-1]}"
-start 256M
+start "256M$max_jobs"
+((format < 9)) || visits 2
 exec 9>"$L/released"; exec 9>&-; exec 9<>"$L/renewed@ttl=10s"; echo renew >&9; sleep 0.05; exec 9>&-
 (exec 9>"$L/a+b"); (exec 9>"$L/s@shared,owner=reader:1"); (exec 9>"$L/g@slots=4")
 # freezes
@@ -161,6 +179,7 @@ fi
 # and the holds that are there when the machine dies
 echo 720h >"$M/freezes/@all" ; rm "$M/freezes/@all"
 hold open; hold read@shared,owner=reader:1; hold read@shared; hold gpu@slots=4; hold one+two; hold long@ttl=720h; hold bound@bind=pid
+if ((format >= 9)); then echo exit 0 >"$L/abandoned@overdue=399d"; hold abandoned; fi # this visitor's end is no failure
 echo 720h >"$M/freezes/@all"
 cat "$M/status.json" >"$T/status.json"
 [ ! -e "$M/jobs.json" ] || cat "$M/jobs.json" >"$T/jobs.json"
@@ -235,6 +254,7 @@ print("seq", lines[-1]["seq"], lines[-1]["h"])
 for f in glob.glob(t + "/state/set-aside.*"): print("aside", f.split("/")[-1])
 END
 [ ! -e "$T/files" ] || cat "$T/files" >>"$T/expected"
+[ ! -e "$T/visits" ] || cat "$T/visits" >>"$T/expected"
 cat "$T/expected"
 tar -C "$T" --sort=name --owner=0 --group=0 --numeric-owner -cf - expected state | gzip -9n >"$tar"
 ls -la "$tar"

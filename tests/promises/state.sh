@@ -92,6 +92,13 @@ kept() {
 			;;
 		declared) is "$1: declared/$name" "$owner $uid $token" "$(stat -c '%u %g %a' "$M/declared/$name")" ;;
 		untold) is "$1: the silent run of $name" true "$(member "$(<"$M/jobs/$name")" untold)" ;;
+		wants) is "$1: the refused watch of $name" true "$(member "$(<"$M/jobs/$name")" wants_watch)" ;;
+		run) is "$1: the lease $name is a run" "" "$(member "$(<"$M/status/$name.json")" no_run_of)" ;;
+		visitor)
+			is "$1: the lease $name is no run" "$name" "$(member "$(<"$M/status/$name.json")" no_run_of)"
+			line=$(<"$M/jobs/$name")
+			is "$1: the earlier visitors of $name" "f null" "$(member "$line" runs) $(member "$line" refused_ts)"
+			;;
 		exit) is "$1: the last run of $name" "$owner" "$(member "$(<"$M/status/$name.json")" exit)" ;;
 		job) # NAME UID RUNS FAILURES OVERDUE_MS
 			line=$(<"$M/jobs/$name") line=${line#*\"uid\":"$owner",} line=${line%%\"uid\":*}
@@ -181,11 +188,17 @@ while read -r kind name owner uid token _; do
 		if [ "$uid" = "$(id -u)" ]; then
 			touch "$M/leases/$name@owner=$owner"
 			is "lease $name can be renewed" 0 $?
-			rm "$M/leases/$name@owner=$owner"
+			grep -qxE "(run|visitor) $name" "$T/expected" && outcome=,exit=0 || outcome=
+			rm "$M/leases/$name@owner=$owner$outcome"
 		else # another user's can only be broken
 			rm "$M/locks/$name@token=$token"
 		fi
 		is "lease $name can be released" 0 $? ;;
+	run) is "the success of the lease $name ends the trouble" false "$(member "$(<"$M/jobs/$name")" trouble)" ;;
+	visitor) is "the success of the lease $name ends no trouble" true "$(member "$(<"$M/jobs/$name")" trouble)" ;;
+	wants)
+		"$lokt" --mount "$M" jobs --trouble "$name" >/dev/null 2>&1
+		is "lokt jobs --trouble $name" 3 $? ;;
 	label)
 		rm "$M/freezes/$name@label=$owner"
 		is "label $owner can be lifted" 0 $? ;;

@@ -10,7 +10,7 @@ from ..archive import history_is_there, unpack
 from ..harness import etcd, etcd_restore, load, same, sh, sh_json, until
 from ..mount import events
 from ..outputs import Outputs, Part, check
-from .kept import NOBODY, RETRIES, contents, jobs, last_exit
+from .kept import NOBODY, RETRIES, VISITORS, contents, jobs, last_exit, visits
 from .names import names
 from .surface import surface, surface_cluster
 
@@ -55,6 +55,19 @@ def retries_work() -> None:
         sh(f"lokt guard {name} --every 1m --retry 1ms -w 1 -- true", code)
 
 
+def only_runs_count() -> None:
+    """All these jobs have failed, and each is now held by a lease. Only the success of a run ends that trouble."""
+    for point in "m", "n":
+        same(f"{point}: visits", {"visitors": ["visited1", "visited2"], "refused": ["refused1", "refused2"]}, visits(point))
+    for n in 1, 2:
+        same("the runs beside visitors", ["f", "f", "ff"],
+             [load(f"m/jobs/{name}{n}")["jobs"][0]["runs"] for name in ("visited", "abandoned", "leased")])
+        for name, code in ("visited", 2), ("leased", 0), ("reentered", 0):
+            sh(f"lokt unlock {name}{n} --exit 0")
+            sh(f"lokt jobs --trouble {name}{n}", code)
+        sh(f"lokt jobs --trouble refused{n}", 3)
+
+
 def single() -> Outputs:
     want = unpack("single")
     with hosts.single("audit_max=512K"):
@@ -88,6 +101,8 @@ def cluster() -> Outputs:
             same("the rules are those of the release, or later", True, status["rules"] >= 3)
             all_can_be_used()
             retries_work()
+            if VISITORS:
+                only_runs_count()
             # The lease of --grace has outlived its host.
             sh("lokt guard long -n -- true", 2)
             sh("lokt unlock long --force --owner cron --mount n; lokt guard long -n -- true")

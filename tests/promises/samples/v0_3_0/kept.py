@@ -9,7 +9,10 @@ from ..mount import pick
 NOBODY = "setpriv --reuid=65534 --regid=65534 --clear-groups env HOME=/mnt/home"
 
 # The sample of version 4 of the rules also has retries, and those of versions 5 and 6 all that 0.5.0 and 0.6.0 add.
-TROUBLE = os.environ.get("LOKT_SAMPLE") == "rules-6"
+# That of version 7 has visitors, which only use the lock of a watched job, and watches that max_jobs has refused.
+VISITORS = os.environ.get("LOKT_SAMPLE") == "rules-7"
+MAX_JOBS = 48  # in that sample
+TROUBLE = VISITORS or os.environ.get("LOKT_SAMPLE") == "rules-6"
 WATCHES = TROUBLE or os.environ.get("LOKT_SAMPLE") == "rules-5"
 RETRIES = WATCHES or os.environ.get("LOKT_SAMPLE") == "rules-4"
 
@@ -44,6 +47,14 @@ python3 -c 'import os; os.close(os.open("m/locks/silent{n}@overdue=399d", os.O_D
 echo '{{"event":"watch","name":"moved{n}","uid":7,"overdue_ms":1000,"failures":2,"failed_ts":"2020-01-01T00:00:00.000Z"}}' >m/renew
 : <m/locks/late{n}@overdue=1ms; sleep 0.1; : <m/locks/late{n}@overdue=399d
 echo 1h >m/freezes/late{n}; echo 2h >m/freezes/late{n}; rm m/freezes/late{n}""")
+    if VISITORS:
+        sh(f"""
+for name in visited leased reentered abandoned; do echo exit 5 >m/locks/${{name}}{n}@overdue=399d; done
+echo outcome exit 0 >m/locks/visited{n}+beside{n}; lokt lock visited{n} 30d; ! cat m/locks/visited{n}@try
+lokt lock leased{n} 1h --overdue-after 399d; lokt unlock leased{n} --exit 6; lokt lock leased{n} 30d --overdue-after 399d
+lokt lock reentered{n} 30d; lokt lock reentered{n} 30d --overdue-after 399d --reenter""")
+        fleet = " ".join(f"fleet-{i}" for i in range(MAX_JOBS) if n == 1)
+        sh(f"{NOBODY} sh -ec 'for name in {fleet} refused{n}; do : <m/locks/$name@overdue=399d; done'")
 
 
 def watches(point: str) -> dict[str, Any]:
@@ -52,6 +63,13 @@ def watches(point: str) -> dict[str, Any]:
             pick(job["watch"], "overdue_ms changed_ts refused_ts refusal") |
             (pick(job, "untold") | pick(job["watch"], "due_ts") if TROUBLE else {})
             for job in load(f"{point}/jobs.json")["jobs"] if job["watch"]}
+
+
+def visits(point: str) -> dict[str, Any]:
+    """Returns the leases that are no run of their job, and the jobs whose watch was refused."""
+    return {"visitors": [lock["name"] for lock in load(f"{point}/status.json")["locks"]
+                         for holder in lock["holders"] if holder["kind"] == "lease" and "no_run_of" in holder],
+            "refused": [job["name"] for job in load(f"{point}/jobs.json")["jobs"] if job.get("wants_watch")]}
 
 
 def contents(point: str, outcomes: bool = True) -> dict[str, Any]:

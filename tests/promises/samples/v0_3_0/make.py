@@ -13,7 +13,7 @@ from ..harness import crash, etcd, load, read, running, same, sh, stop, summary,
 from ..mount import pick
 from ..outputs import Outputs, Part, record
 from .check import PARTS
-from .kept import NOBODY, contents, fill, jobs
+from .kept import MAX_JOBS, NOBODY, VISITORS, contents, fill, jobs
 
 # These run on the host b, or wait on the host c, when the cluster crashes.
 CLUSTER_JOBS = [
@@ -21,7 +21,7 @@ CLUSTER_JOBS = [
     "guard open --slots 3 --take 2 --every 30d --mount b -- sleep 900",
     "guard unseen1 --every 30d --mount c -- true",
     "lock unseen2 30d --every 30d --wait --mount c",
-]
+] + (["guard abandoned1 --mount b -- sleep 900"] if VISITORS else [])
 
 
 def expected(outcomes: bool = True) -> dict[str, Any]:
@@ -53,7 +53,7 @@ def make_cluster() -> None:
     """Three hosts crash at once. The host c is stopped before, so it never sees its grants."""
     with etcd() as options, contextlib.ExitStack() as stack:
         for host, point in ("a", "m"), ("b", "b"), ("c", "c"):
-            stack.enter_context(hosts.host(options, f"host={host}", point))
+            stack.enter_context(hosts.host(options, f"host={host}" + (f",max_jobs={MAX_JOBS}" if VISITORS else ""), point))
         fill(1)
         sh("lokt lock unseen1 1h; lokt lock unseen2 1h")
         for job in CLUSTER_JOBS:
@@ -68,6 +68,8 @@ def make_cluster() -> None:
         want = expected() | {"cluster": pick(load("m/status.json")["cluster"], "name id epoch")}
         for name in "unseen1", "unseen2":
             same(f"{name} is granted", True, bool(load(f"m/status/{name}.json")["cooldown"]))
+        if VISITORS:
+            same("a visitor holds", "abandoned1", load("m/status/abandoned1.json")["holder"].get("no_run_of"))
         crash("m.state", "m", "b", stopped=stopped)
         sh("etcdctl --endpoints $CLIENT_URL snapshot save etcd.db")
     pack("cluster", want, "mnt/m.state mnt/etcd.db")
