@@ -75,6 +75,7 @@ class Reading:
             return
         self.limit = limit
         if now > self.due:
+            self.changed = True
             return
         if not self.changed and self.on_its_own_time():
             self.start, self.changed = now, True
@@ -82,6 +83,7 @@ class Reading:
 
     def hand_over(self, now, limit):
         """A declaration or an import takes the job over. If it is well, its time counts from then."""
+        self.changed |= limit != self.limit
         self.limit = limit
         if now > self.due:
             return
@@ -214,5 +216,5 @@ class Name:
         """An export has no runs. So a job whose last success lay in the future arrives as one that is simply overdue."""
         for readings in self.watches.values():
             for reading in readings:
-                reading.future = False
+                reading.future, reading.changed = False, True
                 reading.hand_over(self.now, reading.limit)
