@@ -39,7 +39,7 @@ lokt unlock pipeline{n}""")
 def records_continue(n: int, has_runs: bool) -> None:
     """Each of three jobs has just succeeded once more. In `runs`, s is a success and f a failure."""
     sh(f"""
-ada lokt guard failed{n} -- true
+ada lokt guard failed{n} --overdue-after 26h -- true
 bob lokt guard nightly{n} -- true
 lokt unlock staging{n} --owner ci-41 --exit 9""")
     for name, stored in ("failed", "sff"), ("nightly", "sf"), ("cool", "f"):
@@ -51,11 +51,11 @@ lokt unlock staging{n} --owner ci-41 --exit 9""")
 
 def late_jobs_are_in_trouble(has_runs: bool) -> None:
     sh("lokt jobs --trouble late-good", 2 if has_runs else 0)
-    sh("! ada lokt guard late-failed -- false; lokt lock late-good; lokt unlock late-good")
+    sh("! ada lokt guard late-failed --overdue-after 26h -- false; lokt lock late-good --overdue-after 26h; lokt unlock late-good")
     if has_runs:
         causes = {row["name"]: row["cause"] for row in lokt("jobs --trouble", 2)["jobs"]}
         same("cause", {"late-failed": "failing", "late-good": "untold", "late-never": "not-started"}, causes)
-    sh("lokt guard late-good -- true; lokt jobs --trouble late-good")
+    sh("lokt guard late-good --overdue-after 26h -- true; lokt jobs --trouble late-good")
 
 
 def all_can_be_used(has_runs: bool = True) -> None:
