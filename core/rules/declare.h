@@ -9,7 +9,8 @@
  * entries at change::at and at change::to, the target of a rename. Each may be NULL.
  *
  * Returns OK, ERR_PERMISSION, ERR_INVALID, ERR_TOO_LONG or ERR_TOO_BIG. Returns ERR_EXISTS for a second declaration of a
- * name, and ERR_HELD if a lock that is in use would get another number of slots. */
+ * name, and ERR_HELD if a lock that is in use would get another number of slots, or would begin or cease to be a pool
+ * with named slots or one of its slots. */
 enum err declare_check(const struct engine *engine, const struct event *event,
 	const struct dentry *at, const struct dentry *over);
 
@@ -21,7 +22,9 @@ bool declaration_resizes(
 /* Returns the reason for which the declarations refuse a request for a new grant, or REASON_NONE.
  *
  * The requester's host sets actor::barred if the user lacks the right to take the lock. That host may have seen outdated
- * declarations, so the user is refused only if the engine's own check agrees. */
-enum reason declared_refusal(const struct engine *engine, const struct event *event);
+ * declarations, so the user is refused only if the engine's own check agrees.
+ *
+ * After REASON_NONE, `*named` is false only if the request has nothing to do with a pool of state/named.h. */
+enum reason declared_refusal(const struct engine *engine, const struct event *event, bool *named);
 
 #endif

@@ -12,7 +12,8 @@ struct lock;
 /* Whether this lock's holders leave room for the claim. */
 bool lock_compatible(const struct lock *lock, const struct claim *claim);
 
-/* Returns the first waiter that is neither paused nor waits out a cooldown, or NULL. */
+/* Returns the first waiter that is neither paused nor waits out a cooldown, or NULL. At a pool with named slots it is
+ * the first chooser, since the others wait for a slot's own lock. */
 const struct claim *lock_first_waiting(const struct lock *lock);
 
 /* Has those told who hold what the claim waits for, where it is the first that waits. */

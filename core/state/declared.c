@@ -5,9 +5,6 @@
 
 #include "state.h"
 
-#define GROUP_WRITES 0020
-#define OTHERS_WRITE 0002
-
 bool node_is_declared(const struct node *node)
 {
 	const struct node *folder = node->type == NODE_FOLDER ? node : node_parent(node);
@@ -31,7 +28,7 @@ static const struct dentry *entry_with(const struct engine *engine, const char *
 	return entry && strncmp(entry->name, key, len) == 0 ? entry : NULL;
 }
 
-bool declaration_named(const struct engine *engine, const char *pattern, struct declaration *found)
+const struct dentry *declaration_file(const struct engine *engine, const char *pattern)
 {
 	const size_t len = strlen(pattern);
 	const struct dentry *entry = entry_with(engine, pattern, len);
@@ -41,7 +38,12 @@ bool declaration_named(const struct engine *engine, const char *pattern, struct 
 		strcpy(stpcpy(key, pattern), "@");
 		entry = entry_with(engine, key, len + 1);
 	}
-	return declaration_read(entry, found);
+	return entry;
+}
+
+bool declaration_named(const struct engine *engine, const char *pattern, struct declaration *found)
+{
+	return declaration_read(declaration_file(engine, pattern), found);
 }
 
 /* A '*' sorts before each byte of a name. So the entry after `PREFIX*` shows whether a longer prefix can be declared, and that

@@ -10,6 +10,8 @@
 
 /* The largest size of a file in declared/, in bytes; the file's contents describe the lock. */
 #define DECLARED_SIZE_MAX 1024
+#define GROUP_WRITES 0020 /* the bits of its mode that admit users */
+#define OTHERS_WRITE 0002
 #define TEAM_NONE UINT32_MAX /* in place of a gid: the declaration has no team */
 
 struct declaration {
@@ -30,6 +32,9 @@ bool node_is_declared(const struct node *node);
 
 /* Finds the declaration with exactly this name or `PREFIX*`. Returns false if there is none. */
 bool declaration_named(const struct engine *engine, const char *pattern, struct declaration *found);
+
+/* Returns the file of that declaration, or NULL. It is quicker, since it does not read the terms. */
+const struct dentry *declaration_file(const struct engine *engine, const char *pattern);
 
 /* Finds the declaration that governs a name: the name's own, or else that of its longest declared prefix. If `name` is
  * `PREFIX*`, finds the declaration that covers all names with that prefix. Returns false if there is none. The path of a

@@ -73,7 +73,7 @@ const struct freeze *freeze_of(const struct engine *engine, const struct lock *l
 bool freeze_may_pass(
 	const struct engine *engine, const struct freeze *freeze, const struct actor *who);
 
-/* Returns true if a waiter cannot get its lock because of a freeze. */
+/* Returns true if a waiter cannot get its lock because of a freeze, or because named_is_short(). */
 bool claim_frozen(const struct engine *engine, const struct claim *claim);
 
 /* Returns true if a waiter bypasses a freeze on one of its names, by its option `ignore`. Such a waiter goes before the

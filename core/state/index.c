@@ -58,7 +58,8 @@ static bool key_of(const struct link *link, enum index_key by, uint64_t *key)
 		*key = claim->token;
 	else if (by == BY_PROCESS && !claim_needs_label(claim))
 		*key = process_key(claim->process);
-	else if (by == BY_LEASE && claim->kind == HOLD_LEASE)
+	else if ((by == BY_LEASE && claim->kind == HOLD_LEASE) ||
+		(by == WAITERS_BY_NEED && link->need))
 		*key = 0;
 	else if ((by == BY_LABEL || by == WAITERS_BY_LABEL) && claim->kind == HOLD_LEASE)
 		*key = label_key(claim->owner);

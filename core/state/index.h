@@ -26,6 +26,7 @@ enum index_key {
 	WAITERS_BY_LABEL, /* from here on the search is among waiters, not holders */
 	WAITERS_BY_OWNER,
 	WAITERS_BY_HANDLE,
+	WAITERS_BY_NEED, /* key: always 0, which finds those at a pool with link::need */
 	INDEX_KEYS
 };
 

@@ -37,6 +37,24 @@ struct lock *lock_find(const struct engine *engine, const char *name)
 	return node ? container_of(node, struct lock, by_name) : NULL;
 }
 
+struct lock *lock_slot_after(const struct engine *engine, const char *pool, const struct lock *slot)
+{
+	char prefix[NAME_MAX_LEN + 2];
+	const size_t len = (size_t)(stpcpy(stpcpy(prefix, pool), ".") - prefix);
+	struct tree_node *node = slot ? tree_next(&slot->by_name)
+				      : tree_from(&engine->locks, &(struct key){.name = prefix});
+
+	for (; node; node = tree_next(node)) {
+		struct lock *lock = container_of(node, struct lock, by_name);
+
+		if (strncmp(lock->name, prefix, len) != 0)
+			break;
+		if (name_is_slot(lock->name, pool))
+			return lock;
+	}
+	return NULL;
+}
+
 bool engine_is_idle(const struct engine *engine, const char *names)
 {
 	char name[NAME_MAX_LEN + 1];
@@ -194,8 +212,7 @@ void link_append(struct link *link, struct list *list)
 	link->order = link->lock->orders++;
 }
 
-/* Returns a claim's place at the lock of this name, or NULL. */
-static const struct link *link_named(const struct claim *claim, const char *name)
+const struct link *claim_link(const struct claim *claim, const char *name)
 {
 	for (uint32_t i = 0; i < claim->links; i++)
 		if (strcmp(claim->link[i].lock->name, name) == 0)
@@ -208,7 +225,7 @@ static bool is_lease_on(const struct claim *claim, const char *names)
 	char name[NAME_MAX_LEN + 1];
 
 	while (claim->kind == HOLD_LEASE && names_next(&names, name))
-		if (!link_named(claim, name))
+		if (!claim_link(claim, name))
 			return false;
 	return claim->kind == HOLD_LEASE;
 }
@@ -218,7 +235,7 @@ struct claim *lease_after_labelled(const struct engine *engine, const char *name
 {
 	char first[NAME_MAX_LEN + 1];
 	const struct lock *lock = names_next(&names, first) ? lock_find(engine, first) : NULL;
-	const struct link *link = lease ? link_named(lease, first) : NULL;
+	const struct link *link = lease ? claim_link(lease, first) : NULL;
 	const uint64_t key = label ? label_key(label) : 0;
 
 	while (lock && (link = index_after(lock, label ? BY_LABEL : BY_LEASE, key, link)))

@@ -80,7 +80,7 @@ void record_init(struct record *record, enum record_kind kind, int64_t wall_ms)
 	record->slot.count = 0;
 	record->names[0] = record->owner[0] = record->boot[0] = record->mount[0] = '\0';
 	record->label[0] = record->detail[0] = record->old_owner[0] = record->old_detail[0] = '\0';
-	record->no_run_of[0] = '\0';
+	record->no_run_of[0] = record->pools[0] = '\0';
 	if (kind >= RECORD_CHECKPOINT)
 		record->change = (struct change){0};
 	if (kind >= RECORD_KINDS || kind == RECORD_WATCH)
