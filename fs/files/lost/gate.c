@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "core/state/named.h"
 #include "fs/files/common/label.h"
 #include "lost_hold.h"
 #include "parking.h"
@@ -75,6 +76,17 @@ static bool is_blocked(
 	struct lock_note lost;
 
 	return lost_hold_find(daemon, rival, &lost) && !needs_no_grant(daemon, entrant);
+}
+
+/* Returns true if a pool chooses slots for a request. Any grant or release may then change which ones it would get. */
+static bool gets_any_slot(const struct daemon *daemon, const struct spec *spec)
+{
+	char name[NAME_MAX_LEN + 1];
+
+	for (const char *names = spec->names; names_next(&names, name);)
+		if (named_is_pool(daemon->host.engine, name))
+			return true;
+	return spec->slots > 1 || spec->take > 1;
 }
 
 /* Returns when the wait of a request began, or 0 if it has none yet. */
@@ -175,7 +187,7 @@ static void entrant_park(struct daemon *daemon, const struct entrant *entrant, u
 	parked_init(&gate->parked, &gate_type, since_ns);
 	parked_add(daemon, &gate->parked, NEVER);
 	gate_arm(daemon, gate);
-	if (returned || gate->spec.slots > 1 || gate->watches)
+	if (returned || gets_any_slot(daemon, &gate->spec) || gate->watches)
 		parking_watch(daemon);
 }
 
@@ -232,6 +244,7 @@ static bool grant_return(struct daemon *daemon, const struct entrant *entrant, u
 	if (!engine_hold(daemon->host.engine, claim, &hold))
 		return false;
 	rival.granted = &hold.slot;
+	rival.names = hold.names;
 	if (!lost_hold_find(daemon, &rival, &lost))
 		return false;
 	/* Withdraw before the close, so that the grant leaves no cooldown and is not recorded as a run of the job. */
@@ -305,7 +318,7 @@ static bool gate_is_blocked(struct daemon *daemon, struct parked *parked)
 	const bool blocked =
 		returns || gate->delayed || is_blocked(daemon, &gate->entrant, &gate->rival);
 
-	if (returns || (blocked && (gate->spec.slots > 1 || gate->watches)))
+	if (returns || (blocked && (gets_any_slot(daemon, &gate->spec) || gate->watches)))
 		parking_watch(daemon);
 	return blocked;
 }

@@ -1,7 +1,10 @@
 /* See lost_hold.h. */
 #include "lost_hold.h"
 
+#include "core/rules/named_queue.h"
 #include "core/rules/slot.h"
+#include "core/state/lock.h"
+#include "core/state/named.h"
 #include "fs/system/proc/proc.h"
 #include "fs/system/proc/process.h"
 #include "note_index.h"
@@ -53,6 +56,19 @@ void hold_notes_remove(struct daemon *daemon, const struct carry_file *file)
 	}
 }
 
+/* Notes the pool of each slot that a spec names, for a hold that may have taken further slots of it. This goes by the
+ * form of the names, since the host may not have loaded the declarations. */
+static void pools_note(struct daemon *daemon, const char *asked, struct lock_note *note)
+{
+	char name[NAME_MAX_LEN + 1], pool[NAME_MAX_LEN + 1];
+
+	for (const char *names = asked; names_next(&names, name);)
+		if (name_pool(name, pool) && !names_have(asked, pool)) {
+			note->file = name_key(pool);
+			note_write(daemon, note);
+		}
+}
+
 void hold_notes_write(struct daemon *daemon, struct carry_file *file)
 {
 	struct lock_note note = {.fh = carry_file_number(&daemon->carry, file),
@@ -67,7 +83,9 @@ void hold_notes_write(struct daemon *daemon, struct carry_file *file)
 		return;
 	const bool known = engine_holds(daemon->host.engine, file->claim) &&
 		engine_hold(daemon->host.engine, file->claim, &hold) && hold.token == file->token;
-	const char *names = spec.names;
+	const char *names = known ? hold.names : spec.names;
+	const bool takes_named = spec.take > spec.slots;
+	const uint32_t take = takes_named ? 1 : spec.take;
 
 	if (known) {
 		note.uid = hold.uid;
@@ -75,16 +93,20 @@ void hold_notes_write(struct daemon *daemon, struct carry_file *file)
 	}
 	note.shared = spec.mode == MODE_SHARED;
 	note.slots = spec.slots;
-	note.take = known && hold.slot.count ? 1 : spec.take;
+	note.take = known && hold.slot.count ? 1 : take;
 	hold_notes_remove(daemon, file);
 	for (uint32_t i = 0; names_next(&names, name);) {
 		note.file = name_key(name);
-		for (uint32_t left = spec.take; left > 0; left -= note.take, i++) {
+		for (uint32_t left = take; left > 0; left -= note.take, i++) {
 			note.slot =
 				known && i < hold.slot.count ? hold.slot.numbers[i] : NOTE_NO_SLOT;
+			if (known && names_have(hold.pools, name))
+				note.slot = NOTE_POOL;
 			note_write(daemon, &note);
 		}
 	}
+	if (!known && takes_named)
+		pools_note(daemon, spec.names, &note);
 	in_this_order();
 	file->has_notes = known;
 }
@@ -114,13 +136,22 @@ struct process_id lost_hold_bound(const struct daemon *daemon, const struct carr
 bool note_name(
 	const struct daemon *daemon, const struct lock_note *note, char name[NAME_MAX_LEN + 1])
 {
+	const struct engine *engine = daemon->host.engine;
+	char pools[SPEC_MAX + 1];
 	struct spec spec;
 
 	if (!spec_of(daemon, note->fh, &spec))
 		return false;
+	named_complete(engine, &spec, pools);
 	for (const char *names = spec.names; names_next(&names, name);)
 		if (name_key(name) == note->file)
 			return true;
+	for (const char *names = pools; names_next(&names, name);)
+		for (struct named_slot slot = {0}; named_next(engine, name, &slot);)
+			if (name_key(slot.name) == note->file) {
+				strcpy(name, slot.name);
+				return true;
+			}
 	return false;
 }
 
@@ -197,6 +228,14 @@ static bool gets_slot(const struct daemon *daemon, const struct rival *rival, co
 	return false;
 }
 
+/* Returns true if a note is only about the name of a pool with named slots, which blocks nobody. It does block once the
+ * pool has become an ordinary lock. A host that is loading cannot tell, and leaves that to the check of the grant. */
+static bool is_of_pool(const struct daemon *daemon, const struct lock_note *note, const char *name)
+{
+	return note->slots == 1 && note->slot == NOTE_POOL &&
+		(named_is_pool(daemon->host.engine, name) || host_standing(&daemon->host).loading);
+}
+
 /* Returns true if a lost hold on `name`, the request's n-th name, blocks the request, and stores that hold in
  * `found`. In a pool of the same size, a lost hold blocks only if it has one of the request's slot numbers, or if
  * this host's lost and present holds leave too few slots. */
@@ -210,7 +249,7 @@ static bool name_is_barred(const struct daemon *daemon, struct rival *rival,
 	for (const union carry_entry *entry; (entry = lost_next(daemon, &at, at.file));) {
 		const struct lock_note note = note_read(entry);
 
-		if (note.shared && spec->mode == MODE_SHARED)
+		if ((note.shared && spec->mode == MODE_SHARED) || is_of_pool(daemon, &note, name))
 			continue;
 		if (!rival->stranger && !info->known)
 			rival_info_read(daemon, rival, info);
@@ -225,14 +264,53 @@ static bool name_is_barred(const struct daemon *daemon, struct rival *rival,
 	return lost && lost + slots_held(daemon, at.file) + spec->take > spec->slots;
 }
 
+/* Returns true unless it is sure that a request would not get the named slot `name` of `pool` now. If this wrongly said no,
+ * the request would get the slot and give it back without end. */
+static bool may_choose(
+	const struct engine *engine, const struct spec *spec, const char *pool, const char *name)
+{
+	const struct lock *lock = lock_find(engine, name);
+	char asked[NAME_MAX_LEN + 1];
+	uint32_t before = 0;
+
+	if (lock && lock->holding)
+		return false;
+	for (const char *names = spec->names; names_next(&names, asked);)
+		before += name_is_slot(asked, pool);
+	for (struct named_slot slot = {0}; before < spec->take && named_next(engine, pool, &slot);)
+		before += slot.service == SERVICE_IN && strcmp(slot.name, name) < 0 &&
+			!names_have(spec->names, slot.name) && engine_is_idle(engine, slot.name);
+	return before < spec->take;
+}
+
+/* Returns true if a lost hold has a named slot that the request may get of one of `pools`, and stores it in `found`. */
+static bool choice_is_barred(const struct daemon *daemon, struct rival *rival,
+	struct rival_info *info, const char *pools, struct lock_note *found)
+{
+	const struct engine *engine = daemon->host.engine;
+	char pool[NAME_MAX_LEN + 1];
+
+	while (names_next(&pools, pool))
+		for (struct named_slot slot = {0}; named_next(engine, pool, &slot);)
+			if (slot.service == SERVICE_IN &&
+				name_is_barred(daemon, rival, info, slot.name, 0, found) &&
+				may_choose(engine, rival->spec, pool, slot.name))
+				return true;
+	return false;
+}
+
 bool lost_hold_find(const struct daemon *daemon, struct rival *rival, struct lock_note *found)
 {
-	const char *names = rival->spec->names;
-	char name[NAME_MAX_LEN + 1];
+	if (!lost_next(daemon, &(struct note_key){.file = NOTE_NAMED}, UINT64_MAX))
+		return false;
+	struct spec whole = *rival->spec;
+	const char *names = rival->names ? rival->names : whole.names;
+	char name[NAME_MAX_LEN + 1], pools[SPEC_MAX + 1];
 	struct rival_info info = {0};
+	const bool is_valid = named_complete(daemon->host.engine, &whole, pools) == OK;
 
 	for (uint32_t n = 0; names_next(&names, name); n++)
 		if (name_is_barred(daemon, rival, &info, name, n, found))
 			return true;
-	return false;
+	return is_valid && !rival->granted && choice_is_barred(daemon, rival, &info, pools, found);
 }
