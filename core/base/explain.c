@@ -101,6 +101,19 @@ static void conflict_explain(const struct option *option, struct piece before, s
 	}
 }
 
+/* Explains `text`, an option whose value is wrong. */
+static void value_explain(
+	const struct option *option, struct piece text, unsigned folder, struct text *why)
+{
+	text_plain(why, text.at, text.len);
+	if (piece_is(text, "slots=named"))
+		text_put(why, " is only for declared/; ask for such a pool without slots");
+	else
+		text_printf(why, " is not understood; %s takes %s", option->word, option->takes);
+	if (folder == IN_DECLARED && strcmp(option->word, "slots") == 0)
+		text_put(why, ", or named");
+}
+
 #define JOINERS "@&+; " /* what people put between options in place of a comma */
 
 /* Returns true if `text` has one of JOINERS at `at`, and then the word of an option. */
@@ -134,7 +147,7 @@ static bool option_explain(
 {
 	struct piece value, word = piece_cut(text, '=', &value);
 	const struct option *option = NULL;
-	struct spec spec;
+	struct spec spec = {.slots = folder != IN_DECLARED}; /* as the parsers begin */
 
 	for (size_t i = 0; i < OPTIONS && !option; i++)
 		if (piece_is(word, spec_options[i].word))
@@ -159,10 +172,9 @@ static bool option_explain(
 	else if (option->takes && !value.at)
 		text_printf(why, "%s has no value; write %s= and %s", option->word, option->word,
 			option->takes);
-	else if (option->parse(value, &spec) != OK) {
-		text_plain(why, text.at, text.len);
-		text_printf(why, " is not understood; %s takes %s", option->word, option->takes);
-	} else {
+	else if (option->parse(value, &spec) != OK)
+		value_explain(option, text, folder, why);
+	else {
 		*set |= option->sets;
 		return false;
 	}
@@ -244,8 +256,12 @@ bool terms_explain(const char *text, size_t len, struct text *why)
 
 	if (terms_parse(text, len, &terms) == OK)
 		return false;
-	if (!pattern_explain(pattern.at, pattern.len, why) &&
-		!options_explain(rest, IN_DECLARED, why))
+	if (pattern_explain(pattern.at, pattern.len, why) ||
+		options_explain(rest, IN_DECLARED, why))
+		return true;
+	if (memmem(text, len, "slots=named", strlen("slots=named")))
+		text_put(why, "a prefix cannot have named slots; declare the pool by its name");
+	else
 		text_put(why, "a prefix cannot be watched; declare each name with overdue");
 	return true;
 }

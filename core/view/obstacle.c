@@ -1,11 +1,15 @@
 /* See obstacle.h. */
 #include "obstacle.h"
 
+#include <stdio.h>
 #include <string.h>
 
+#include "core/engine.h"
 #include "core/rules/declare.h"
 #include "core/rules/freeze.h"
+#include "core/rules/named_queue.h"
 #include "core/rules/queue.h"
+#include "core/state/named.h"
 #include "core/state/state.h"
 
 bool obstacle_freeze(
@@ -66,6 +70,21 @@ bool obstacle_declared(const struct engine *engine, const char *name, struct obs
 	return true;
 }
 
+/* Finds a pool with named slots that refuses an option of a request, or else a `take` that lacks such a pool. */
+static bool options_misfit(
+	const struct engine *engine, const struct spec *spec, struct obstacle *found)
+{
+	char pools[SPEC_MAX + 1];
+	const char *first = pools;
+	struct spec whole = *spec;
+
+	if (named_complete(engine, &whole, pools) != ERR_INVALID)
+		return false;
+	*found = (struct obstacle){.kind = *pools ? OBSTACLE_POOL : OBSTACLE_TAKE};
+	names_next(&first, found->name);
+	return true;
+}
+
 bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct obstacle *found)
 {
 	const char *names = spec->names;
@@ -74,6 +93,8 @@ bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct
 
 	if (declaration_resizes(engine, spec, &declaration))
 		return obstacle_declared(engine, declaration.terms.pattern, found);
+	if (options_misfit(engine, spec, found))
+		return true;
 	while (names_next(&names, name)) {
 		const struct lock *lock = lock_find(engine, name);
 
@@ -93,6 +114,23 @@ bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct
 	return false;
 }
 
+/* Describes a holder or a waiter of the lock `name`. Returns false if `claim` is NULL. */
+static bool party_note(const struct claim *claim, const char *name, struct obstacle *found)
+{
+	if (!claim)
+		return false;
+	*found = (struct obstacle){
+		.kind = claim->state == CLAIM_HELD ? OBSTACLE_HOLD : OBSTACLE_WAITER,
+		.lease = claim->kind == HOLD_LEASE,
+		.pid = claim->process.pid,
+		.host = claim->process.host,
+		.token = claim->token};
+	strcpy(found->name, name);
+	strcpy(found->owner, claim->owner);
+	strcpy(found->reason, claim->reason ? claim->reason : "");
+	return true;
+}
+
 bool obstacle_user(const struct engine *engine, const char *names, struct obstacle *found)
 {
 	char name[NAME_MAX_LEN + 1];
@@ -100,21 +138,11 @@ bool obstacle_user(const struct engine *engine, const char *names, struct obstac
 	while (names_next(&names, name)) {
 		const struct lock *lock = lock_meant(engine, name);
 		const struct claim *claim = lock ? lock_first_waiting(lock) : NULL;
-		const bool held = lock && lock->holding > 0;
 
-		if (held)
+		if (lock && lock->holding > 0)
 			claim = claim_at(lock->holders.next);
-		if (!claim)
-			continue;
-		*found = (struct obstacle){.kind = held ? OBSTACLE_HOLD : OBSTACLE_WAITER,
-			.lease = claim->kind == HOLD_LEASE,
-			.pid = claim->process.pid,
-			.host = claim->process.host,
-			.token = claim->token};
-		strcpy(found->name, name);
-		strcpy(found->owner, claim->owner);
-		strcpy(found->reason, claim->reason ? claim->reason : "");
-		return true;
+		if (party_note(claim, name, found))
+			return true;
 	}
 	return false;
 }
@@ -133,6 +161,130 @@ bool obstacle_shortage(const struct engine *engine, const struct spec *spec, str
 		obstacle_user(engine, name, found);
 		found->slots = lock->slots;
 		found->free = lock_slots_free(lock);
+		return true;
+	}
+	return false;
+}
+
+/* What a pool with named slots has for a request. The counts include the slots that the request names. */
+struct supply {
+	uint32_t named, wanted, usable, free;
+};
+
+static struct supply supply_of(
+	const struct engine *engine, const struct spec *spec, const char *pool)
+{
+	struct supply supply = {.wanted = take_count(spec->take)};
+
+	for (struct named_slot slot = {0}; named_next(engine, pool, &slot);) {
+		const struct lock *lock = lock_find(engine, slot.name);
+		const bool named = names_have(spec->names, slot.name);
+
+		if (!named && slot.service != SERVICE_IN)
+			continue;
+		supply.named += named;
+		supply.usable++;
+		supply.free += !lock || !lock->holding;
+	}
+	return supply;
+}
+
+/* Fills in obstacle::out. If the list is too long, it ends with "...". */
+static void out_note(const struct engine *engine, const struct spec *spec, struct obstacle *found)
+{
+	const size_t room = sizeof(found->out) - strlen(", ...");
+	size_t len = 0;
+
+	for (struct named_slot slot = {0}; named_next(engine, found->name, &slot);) {
+		if (slot.service == SERVICE_IN || names_have(spec->names, slot.name))
+			continue;
+		const struct freeze *freeze = named_freeze(engine, found->name, slot.name);
+		const char *reason = freeze ? freeze->reason : "";
+		const size_t more = (size_t)snprintf(found->out + len, room - len, "%s%s %s%s%s%s",
+			len ? ", " : "", slot.name + strlen(found->name) + 1,
+			freeze ? "is frozen" : "admits fewer users than the pool",
+			*reason ? " (" : "", reason, *reason ? ")" : "");
+
+		if (len + more >= room) {
+			strcpy(found->out + len, ", ...");
+			return;
+		}
+		len += more;
+	}
+}
+
+bool obstacle_service(const struct engine *engine, const struct spec *spec, struct obstacle *found)
+{
+	char name[NAME_MAX_LEN + 1], pool[NAME_MAX_LEN + 1];
+
+	for (const char *names = spec->names; names_next(&names, name);)
+		if (named_pool_of(engine, name, pool) && !declaration_file(engine, name)) {
+			*found = (struct obstacle){.kind = OBSTACLE_NO_SLOT};
+			strcpy(found->name, name);
+			return true;
+		}
+	for (const char *names = spec->names; names_next(&names, pool);) {
+		const struct supply supply = supply_of(engine, spec, pool);
+
+		if (!named_is_pool(engine, pool) || supply.usable >= supply.wanted)
+			continue;
+		*found = (struct obstacle){
+			.kind = OBSTACLE_SERVICE, .count = supply.wanted, .slots = supply.usable};
+		strcpy(found->name, pool);
+		out_note(engine, spec, found);
+		return true;
+	}
+	return false;
+}
+
+/* Returns the first waiter of a pool with named slots. It prefers one that takes any slot, since that holds back the most. */
+static const struct claim *pool_waiter(const struct lock *pool)
+{
+	const struct claim *chooser = lock_first_waiting(pool);
+
+	return chooser || !pool->waiting ? chooser : claim_at(pool->waiters.next);
+}
+
+bool obstacle_named(const struct engine *engine, const struct spec *spec, struct obstacle *found)
+{
+	char name[NAME_MAX_LEN + 1];
+
+	for (const char *names = spec->names; names_next(&names, name);) {
+		const struct supply supply = supply_of(engine, spec, name);
+
+		if (!named_is_pool(engine, name) || supply.named >= supply.wanted ||
+			supply.free >= supply.wanted || !obstacle_user(engine, name, found))
+			continue;
+		found->slots = supply.usable;
+		found->free = supply.free;
+		return true;
+	}
+	for (const char *names = spec->names; names_next(&names, name);)
+		if (!named_is_pool(engine, name) && obstacle_user(engine, name, found))
+			return true;
+	for (const char *names = spec->names; names_next(&names, name);) {
+		const struct lock *pool = lock_find(engine, name);
+
+		if (pool && party_note(pool_waiter(pool), name, found))
+			return true;
+	}
+	return false;
+}
+
+bool obstacle_label(const struct engine *engine, const struct spec *spec, uint32_t uid,
+	const char *label, struct obstacle *found)
+{
+	char name[NAME_MAX_LEN + 1];
+
+	for (const char *names = spec->names; names_next(&names, name);) {
+		const struct supply supply = supply_of(engine, spec, name);
+
+		if (!named_is_pool(engine, name) || supply.named >= supply.wanted ||
+			!engine_own_lease(engine, name, uid, label))
+			continue;
+		*found = (struct obstacle){.kind = OBSTACLE_LABEL};
+		strcpy(found->name, name);
+		strcpy(found->owner, label);
 		return true;
 	}
 	return false;

@@ -17,6 +17,12 @@ enum obstacle_kind {
 	 * declared number of slots, or 0. */
 	OBSTACLE_DECLARED,
 	OBSTACLE_LIMIT,
+	OBSTACLE_TAKE, /* the request has `take` without `slots`, and no name has named slots */
+	/* The others are about pools with named slots. obstacle::name is the pool, unless said otherwise. */
+	OBSTACLE_POOL,    /* the request has an option that such a pool refuses */
+	OBSTACLE_NO_SLOT, /* obstacle::name is a slot that is not declared */
+	OBSTACLE_SERVICE, /* only obstacle::slots are in service, of the obstacle::count that are needed */
+	OBSTACLE_LABEL, /* the user has a lease on one of the slots under the requested label */
 };
 
 struct obstacle {
@@ -28,8 +34,8 @@ struct obstacle {
 	/* For OBSTACLE_SLOTS, the lock's number of slots. For OBSTACLE_LIMIT, the limit's value, or 0 if that is not
 	 * known. */
 	uint32_t count;
-	/* The total and the free slots of a pool, if the request asked for more slots (`take=`) than are free. Otherwise
-	 * 0. */
+	/* The total and the free slots of a pool, if the request asked for more slots than are free, with `take=` or of a
+	 * pool with named slots. Otherwise 0. */
 	uint32_t slots, free;
 	/* For OBSTACLE_COOLDOWN: the exit code or signal of the cooldown's last run, encoded as in outcome.h. */
 	uint32_t outcome;
@@ -46,14 +52,16 @@ struct obstacle {
 	char label[OWNER_MAX + 1]; /* for OBSTACLE_FREEZE: the freeze label, or "" */
 	/* The reason that a user gave for the freeze or the hold; "" for none. */
 	char reason[DETAIL_MAX + 1];
+	/* For OBSTACLE_SERVICE: the slots that are out, as in "usb0 is frozen (smoke), ...", or "". */
+	char out[2 * SPEC_MAX];
 };
 
 /* Finds a cooldown on one of `names`, which are joined by '+'. Returns false, with `found` unchanged, if there is
  * none. */
 bool obstacle_cooldown(const struct engine *engine, const char *names, struct obstacle *found);
 
-/* Finds a requested lock that is declared, or in use, with a different number of slots than `spec` asks for. Returns
- * false, with `found` unchanged, if there is none. */
+/* Finds a requested lock that is declared, or in use, with a different number of slots than `spec` asks for, or a
+ * pool with named slots that refuses its options. Returns false, with `found` unchanged, if there is none. */
 bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct obstacle *found);
 
 /* Finds, among the freezes on any of `names`, the one that ends last. Skips freezes whose label is `ignore`, unless
@@ -73,6 +81,19 @@ bool obstacle_user(const struct engine *engine, const char *names, struct obstac
  * holder. Returns false if there is no such pool, or if `spec` asks for only one slot. */
 bool obstacle_shortage(
 	const struct engine *engine, const struct spec *spec, struct obstacle *found);
+
+/* Finds a pool with named slots that lacks a slot which `spec` names, or has too few in service for it. Returns false, with
+ * `found` unchanged, if there is none. `spec` must have passed named_complete(). */
+bool obstacle_service(const struct engine *engine, const struct spec *spec, struct obstacle *found);
+
+/* Finds who keeps such a spec waiting: the holders of too many slots of a pool, the user of one of its other names, or an
+ * earlier waiter of a pool. Returns false, with `found` unchanged, if there is nobody. */
+bool obstacle_named(const struct engine *engine, const struct spec *spec, struct obstacle *found);
+
+/* Finds a pool of such a spec from which a lease gets no further slot, because `uid` has one under `label`. Returns false,
+ * with `found` unchanged, if there is none. */
+bool obstacle_label(const struct engine *engine, const struct spec *spec, uint32_t uid,
+	const char *label, struct obstacle *found);
 
 /* Finds which limit refused a request by `uid`. `limits` lists the limits to check, and ends with LIMITS. `names` and
  * `leases` are how many names and leases the request would add; for any other limit it would add one. If no limit is

@@ -47,6 +47,8 @@ static const struct {
 		{"db@ttl=soon",
 			"ttl=soon is not understood; ttl takes a time such as 30s or 10m, or none"},
 		{"db@slots=0", "slots=0 is not understood; slots takes a number from 1"},
+		{"db@slots=named",
+			"slots=named is only for declared/; ask for such a pool without slots"},
 		{"db@take=0",
 			"take=0 is not understood; take takes a number from 1 to that of slots"},
 		{"db@slots=2,take=3",
@@ -128,7 +130,10 @@ static void refused_declarations(void)
 		{"a@try", "try cannot be declared; the terms are slots and overdue"},
 		{"a@slot=2",
 			"unknown option slot, the nearest is slots; options are slots, overdue"},
-		{"a@slots=0", "slots=0 is not understood; slots takes a number from 1"},
+		{"a@slots=0", "slots=0 is not understood; slots takes a number from 1, or named"},
+		{"a@slots=named", ""},
+		{"a*@slots=named",
+			"a prefix cannot have named slots; declare the pool by its name"},
 		{"*@overdue=1h", "a prefix cannot be watched; declare each name with overdue"},
 	};
 

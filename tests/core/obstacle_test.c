@@ -2,9 +2,11 @@
 #include <string.h>
 
 #include "core/rules/freeze.h"
+#include "core/rules/named_queue.h"
 #include "core/view/obstacle.h"
 #include "core/state/user.h"
-#include "harness/story.h"
+#include "harness/declared_deed.h"
+#include "harness/deed.h"
 
 #define ALICE 1001 /* the story's numbers for users and their processes */
 #define BOB 1002
@@ -73,6 +75,105 @@ static void other_slots(void)
 	world_destroy(w);
 }
 
+/* Returns a world with the pool gpu, whose slots are 0, 1 and 2. */
+static struct world *world_of_three(void)
+{
+	struct world *w = world_create();
+
+	declares(w, "gpu@slots=named", 0666);
+	declares(w, "gpu.0", 0666);
+	declares(w, "gpu.1", 0666);
+	declares(w, "gpu.2", 0666);
+	return w;
+}
+
+/* Returns a spec with the pools of its slots among its names. It is valid until the next call. */
+static const struct spec *whole(const struct world *w, const char *text)
+{
+	static struct spec spec;
+	char pools[SPEC_MAX + 1];
+
+	spec_of(text, &spec);
+	CHECK_EQUAL(named_complete(w->engine, &spec, pools), OK);
+	return &spec;
+}
+
+static void options_of_named_slots(void)
+{
+	struct world *w = world_of_three();
+	struct obstacle found;
+	struct spec spec;
+
+	CHECK(!obstacle_slots(w->engine, spec_of("a+gpu@take=2", &spec), &found));
+	CHECK(obstacle_slots(w->engine, spec_of("a+gpu.1@shared", &spec), &found));
+	CHECK_EQUAL(found.kind, OBSTACLE_POOL);
+	CHECK_STRING(found.name, "gpu");
+	CHECK(obstacle_slots(w->engine, spec_of("a@take=2", &spec), &found));
+	CHECK_EQUAL(found.kind, OBSTACLE_TAKE);
+	world_destroy(w);
+}
+
+static void slots_out_of_service(void)
+{
+	struct world *w = world_of_three();
+	struct obstacle found;
+
+	CHECK(!obstacle_service(w->engine, whole(w, "a+gpu@take=3"), &found));
+	CHECK(obstacle_service(w->engine, whole(w, "gpu.9"), &found));
+	CHECK_EQUAL(found.kind, OBSTACLE_NO_SLOT);
+	CHECK_STRING(found.name, "gpu.9");
+	freezes(w, "root", "gpu.0", "1h smoke");
+	gives(w, "gpu.2", "alice", 0644);
+	CHECK(obstacle_service(w->engine, whole(w, "gpu@take=2"), &found));
+	CHECK_EQUAL(found.kind, OBSTACLE_SERVICE);
+	CHECK_EQUAL(found.slots, 1);
+	CHECK_EQUAL(found.count, 2);
+	CHECK_STRING(found.out, "0 is frozen (smoke), 2 admits fewer users than the pool");
+	CHECK(!obstacle_service(w->engine, whole(w, "gpu.2@take=2"), &found));
+	for (char file[] = "gpu.a"; file[4] <= 'z'; file[4]++)
+		declares(w, file, 0644);
+	CHECK(obstacle_service(w->engine, whole(w, "gpu@take=2"), &found));
+	CHECK_STRING(found.out + strlen(found.out) - strlen("pool, ..."), "pool, ...");
+	world_destroy(w);
+}
+
+static void users_of_named_slots(void)
+{
+	struct world *w = world_of_three();
+	struct obstacle found;
+
+	opens(w, "alice", "gpu.0");
+	opens(w, "bob", "gpu.1+zip");
+	CHECK(!obstacle_named(w->engine, whole(w, "gpu"), &found));
+	CHECK(obstacle_named(w->engine, whole(w, "gpu@take=2"), &found));
+	CHECK(found.kind == OBSTACLE_HOLD && found.slots == 3 && found.free == 1);
+	CHECK(obstacle_named(w->engine, whole(w, "gpu.1"), &found));
+	CHECK_STRING(found.name, "gpu.1");
+	CHECK(obstacle_named(w->engine, whole(w, "gpu+zip"), &found));
+	CHECK_STRING(found.name, "zip");
+	opens(w, "carol", "gpu.0+gpu.2");
+	CHECK(obstacle_named(w->engine, whole(w, "gpu"), &found));
+	CHECK_EQUAL(found.kind, OBSTACLE_WAITER);
+	CHECK_STRING(found.owner, "carol");
+	opens(w, "dave", "gpu@take=2");
+	CHECK(obstacle_named(w->engine, whole(w, "gpu"), &found));
+	CHECK_STRING(found.owner, "dave");
+	world_destroy(w);
+}
+
+static void a_label_in_a_pool(void)
+{
+	struct world *w = world_of_three();
+	struct obstacle found;
+
+	takes(w, "alice", "gpu", "1m");
+	CHECK(obstacle_label(w->engine, whole(w, "a+gpu"), ALICE, "alice", &found));
+	CHECK_STRING(found.name, "gpu");
+	CHECK(!obstacle_label(w->engine, whole(w, "gpu.1"), ALICE, "alice", &found));
+	CHECK(!obstacle_label(w->engine, whole(w, "gpu"), ALICE, "other", &found));
+	world_destroy(w);
+}
+
 static void a_limit(void)
 {
 	static const enum limit limits[] = {LIMIT_WAITERS, LIMIT_HOLDS, LIMITS};
@@ -134,6 +235,10 @@ int main(void)
 		{"a holder, or the first waiter", a_holder_or_the_first_waiter},
 		{"a freeze, with its reason", a_freeze},
 		{"another number of slots", other_slots},
+		{"options that named slots refuse or need", options_of_named_slots},
+		{"named slots that are out of service", slots_out_of_service},
+		{"the holders and waiters of named slots", users_of_named_slots},
+		{"a second lease in a pool under one label", a_label_in_a_pool},
 		{"a limit, of the user or of all", a_limit},
 		{"a limit with room for one lease", a_limit_with_room_for_one},
 		{"a circle of waiters", a_deadlock},

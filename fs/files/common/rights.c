@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/rules/named_queue.h"
 #include "core/state/freeze.h"
 #include "fs/files/common/handle.h"
 #include "fs/files/common/request.h"
@@ -32,10 +33,29 @@ void rights_note(const struct daemon *daemon, fuse_req_t req, const char *names,
 	}
 }
 
-bool rights_lack(const struct daemon *daemon, fuse_req_t req, const char *names)
+/* Writes the names of a spec, with the pool of each named slot among them. */
+static void names_complete(const struct daemon *daemon, struct spec spec, char names[SPEC_MAX + 1])
+{
+	char pools[SPEC_MAX + 1];
+
+	named_complete(daemon->host.engine, &spec, pools);
+	strcpy(names, spec.names);
+}
+
+void rights_names(const struct daemon *daemon, const struct spec *spec, char names[SPEC_MAX + 1])
+{
+	if (spec->take > 1)
+		names_complete(daemon, *spec, names);
+	else
+		strcpy(names, spec->names);
+}
+
+bool rights_lack(const struct daemon *daemon, fuse_req_t req, const struct spec *spec)
 {
 	struct actor who = {.uid = fuse_req_ctx(req)->uid};
+	char names[SPEC_MAX + 1];
 
+	rights_names(daemon, spec, names);
 	rights_note(daemon, req, names, &who);
 	return who.barred;
 }
@@ -57,12 +77,14 @@ struct group_note rights_to_freeze(const struct daemon *daemon, fuse_req_t req, 
 void rights_ask(
 	const struct daemon *daemon, fuse_req_t req, const struct spec *spec, struct actor *who)
 {
-	const char *names = spec->names;
-	char name[NAME_MAX_LEN + 1];
+	char all[SPEC_MAX + 1], name[NAME_MAX_LEN + 1];
+	const char *names = all;
 
-	rights_note(daemon, req, names, who);
+	rights_names(daemon, spec, all);
+	rights_note(daemon, req, all, who);
 	if (who->barred || !*spec->ignore)
 		return;
+	names_complete(daemon, *spec, all); /* the freeze of a pool stops requests for its slots */
 	who->privileged = request_privileged(daemon, req);
 	who->group = (struct group_note){0};
 	while (!who->group.member && names_next(&names, name))
@@ -70,7 +92,7 @@ void rights_ask(
 			(each = freeze_next(daemon->host.engine, name, each));)
 			if (strcmp(each->key.label, spec->ignore) == 0)
 				who->group = rights_to_freeze(daemon, req, each->key.name);
-	for (names = spec->names; !who->group.member && names_next(&names, name);)
+	for (names = all; !who->group.member && names_next(&names, name);)
 		who->group = rights_to_freeze(daemon, req, name);
 }
 

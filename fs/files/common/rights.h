@@ -14,8 +14,12 @@
  * if a Unix group had to be looked up. The engine needs both to refuse the request. */
 void rights_note(const struct daemon *daemon, fuse_req_t req, const char *names, struct actor *who);
 
-/* Returns true if a file in declared/ forbids the sender of `req` to take one of these lock names. */
-bool rights_lack(const struct daemon *daemon, fuse_req_t req, const char *names);
+/* Writes the names to which a request needs the right. With `take` they include the pool of each named slot, or else
+ * the right to one slot would give a user others. */
+void rights_names(const struct daemon *daemon, const struct spec *spec, char names[SPEC_MAX + 1]);
+
+/* Returns true if a file in declared/ forbids the sender of `req` to take one of those names. */
+bool rights_lack(const struct daemon *daemon, fuse_req_t req, const struct spec *spec);
 
 /* Fills in `who` with the sender's rights to the lock names in `spec`, as rights_note() does. If the spec has the
  * option `ignore`, also sets who->privileged and who->group, from which the engine decides whether the sender may

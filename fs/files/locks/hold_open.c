@@ -133,7 +133,7 @@ static bool hold_is_barred(const struct daemon *daemon, const struct hold *hold)
 	if (!waited && !daemon->revival && daemon->host.backend->single)
 		return false;
 	return rights_matter(daemon) && hold_respec(daemon, hold, &spec) &&
-		rights_lack(daemon, hold->request.req, spec.names);
+		rights_lack(daemon, hold->request.req, &spec);
 }
 
 /* Returns true if the gate has taken an open back in place of this answer. */
@@ -196,7 +196,7 @@ static bool hold_lacks_right(const struct daemon *daemon, const struct request *
 	struct spec spec;
 
 	return hold_respec(daemon, container_of(request, const struct hold, request), &spec) &&
-		rights_lack(daemon, request->req, spec.names);
+		rights_lack(daemon, request->req, &spec);
 }
 
 static const struct request_type hold_request = {.done = hold_done,

@@ -1,6 +1,7 @@
 /* See why_invalid.h. */
 #include "why_invalid.h"
 
+#include <errno.h>
 #include <string.h>
 
 #include "core/base/explain.h"
@@ -53,9 +54,39 @@ static const char *size_advice(const struct refusal *refusal)
 	return "use the same value";
 }
 
-void why_invalid_write(const struct refusal *refusal, struct text *text)
+/* Explains that the options of a request do not suit the size of a lock. Returns false if they do. */
+static bool size_write(const struct refusal *refusal, struct text *text)
 {
 	const struct obstacle *found = &refusal->obstacle;
+
+	if (found->kind == OBSTACLE_DECLARED)
+		text_printf(text, "%s is declared with slots=%u; %s", found->name, found->count,
+			size_advice(refusal));
+	else if (found->kind == OBSTACLE_SLOTS && found->count > 1)
+		text_printf(text, "%s is in use with slots=%u, as set by %s; %s", found->name,
+			found->count, found->owner, size_advice(refusal));
+	else if (found->kind == OBSTACLE_SLOTS)
+		text_printf(text, "%s is in use without slots, as set by %s; leave slots out",
+			found->name, found->owner);
+	else if (found->kind == OBSTACLE_POOL)
+		text_printf(text,
+			"%s is a pool with named slots, which cannot be combined with slots, shared or every; leave that out",
+			found->name);
+	else if (found->kind == OBSTACLE_TAKE)
+		text_put(text,
+			"take is more than the pool has; give slots, with at least that number");
+	else if (refusal->error == ENAMETOOLONG && refusal->deed == DEED_OPEN &&
+		(refusal->dir == INODE_LOCKS || refusal->dir == INODE_LEASES))
+		text_printf(text,
+			"the names of the hold, with its pools and slots, would have more than %d bytes; take fewer, or declare shorter names",
+			SPEC_MAX);
+	else
+		return false;
+	return true;
+}
+
+void why_invalid_write(const struct refusal *refusal, struct text *text)
+{
 	const bool named = refusal->dir == INODE_FREEZES || refusal->dir == INODE_STATUS ||
 		refusal->dir == INODE_JOBS;
 	char name[NAME_MAX_LEN + 1];
@@ -82,15 +113,8 @@ void why_invalid_write(const struct refusal *refusal, struct text *text)
 		return;
 	else if (strstr(refusal->name, "exit=") || strstr(refusal->name, "signal="))
 		text_put(text, "exit and signal are for rm alone; leave them out");
-	else if (found->kind == OBSTACLE_DECLARED)
-		text_printf(text, "%s is declared with slots=%u; %s", found->name, found->count,
-			size_advice(refusal));
-	else if (found->kind == OBSTACLE_SLOTS && found->count > 1)
-		text_printf(text, "%s is in use with slots=%u, as set by %s; %s", found->name,
-			found->count, found->owner, size_advice(refusal));
-	else if (found->kind == OBSTACLE_SLOTS)
-		text_printf(text, "%s is in use without slots, as set by %s; leave slots out",
-			found->name, found->owner);
+	else if (size_write(refusal, text))
+		return;
 	else if (strstr(refusal->name, "token="))
 		text_put(text, "token is for rm alone; leave it out");
 	else if (strstr(refusal->name, "cooldown="))

@@ -77,6 +77,25 @@ bool why_freeze_write(const struct obstacle *found, struct text *text)
 	return true;
 }
 
+bool why_service_write(const struct obstacle *found, struct text *text)
+{
+	if (found->kind == OBSTACLE_NO_SLOT)
+		text_printf(text,
+			"%s is not a slot of its pool, since it is not declared; ls declared/ shows the slots",
+			found->name);
+	if (found->kind != OBSTACLE_SERVICE)
+		return found->kind == OBSTACLE_NO_SLOT;
+	text_printf(text, "%s has %u slot%s in service, and you need %u", found->name, found->slots,
+		found->slots == 1 ? "" : "s", found->count);
+	if (*found->out) {
+		text_put(text, ": ");
+		text_plain(text, found->out, strlen(found->out));
+	} else {
+		text_printf(text, "; an admin adds one by creating declared/%s.NAME", found->name);
+	}
+	return true;
+}
+
 void why_range_write(const struct range *range, struct text *text)
 {
 	const unsigned long long first = range->start, last = INT64_MAX - range->tail;

@@ -15,6 +15,9 @@ bool why_cooldown_write(const struct obstacle *found, struct text *text);
  * freeze. */
 bool why_freeze_write(const struct obstacle *found, struct text *text);
 
+/* Writes which slots a pool with named slots lacks. Returns false, and writes nothing, for another obstacle. */
+bool why_service_write(const struct obstacle *found, struct text *text);
+
 /* Writes ", bytes 10 to 19", or nothing if the range is a whole file. */
 void why_range_write(const struct range *range, struct text *text);
 
