@@ -1,0 +1,19 @@
+#!/usr/bin/env bash
+# suites: checked kernel
+# A wait for one's own named slots fails as a deadlock, and a wait for a slot that somebody else can release does not.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/named-lib.sh" || exit 1
+
+lokt_start deadlock_timeout=50ms
+named_pool gpu 0 1 2
+
+expect "open EDEADLK" "open:rw:$L/gpu@take=2" "open:rw:$L/gpu@take=2,timeout=20s"
+expect "open EDEADLK" "open:rw:$L/gpu" "open:rw:$L/gpu.0@timeout=20s"
+expect "open EDEADLK" "open:rw:$L/gpu.1" "open:rw:$L/gpu@take=3,timeout=20s"
+
+# The other holder has opened the same file.
+hold other gpu
+expect "open ETIMEDOUT" "open:rw:$L/gpu" "open:rw:$L/gpu.0@timeout=1s"
+hold third gpu
+expect "open ETIMEDOUT" "open:rw:$L/gpu" "open:rw:$L/gpu@timeout=1s"
+let_go "$other" "$third"
