@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "core/base/timer.h"
-#include "harness/story.h"
+#include "harness/declared_deed.h"
 
 #define PEOPLE 6
 #define STEPS 3000
@@ -14,12 +14,19 @@ static const char *const specs[] = {"a", "b", "c", "d", "a+b", "c+b", "a+d", "b+
 	"s@slots=2,take=2", "p@slots=4", "p@slots=4", "p@slots=4,take=2", "p@slots=4,take=3",
 	"p+q@slots=4,take=2", "q@slots=4,take=4"};
 
+/* The pool `n` has the named slots x, y and z. */
+#define SLOTS "xyz"
+static const char *const named_specs[] = {"a", "b", "a+b", "n", "n", "n", "n@take=2", "n@take=3",
+	"n.x", "n.y", "n.z", "n.x+n.y", "n.z@take=2", "a+n", "b+n.x", "b+n@take=2"};
+static bool named; /* a life uses those instead */
+
 /* What somebody holds or waits for. */
 struct want {
 	uint64_t id, place; /* the first request that had it */
 	char who[16], names[16];
 	bool shared, holds;
 	int slots, take;
+	int named, need; /* the slots of `n` among its names, and how many more it wants */
 };
 
 struct scene {
@@ -49,16 +56,36 @@ static int option_of(const char *spec, const char *option)
 	return at ? atoi(at + strlen(option)) : 1;
 }
 
+/* Notes the names of a request or its hold, with just the letter for a slot of `n`. */
+static void names_note(struct want *want, const char *names)
+{
+	char name[NAME_MAX_LEN + 1], *at = want->names;
+	bool pooled = false;
+
+	while (names_next(&names, name)) {
+		pooled |= *name == 'n';
+		want->named += name[1] == '.';
+		if (strcmp(name, "n") != 0)
+			*at++ = name[strlen(name) - 1];
+	}
+	if (!pooled)
+		return;
+	want->need = want->take > want->named ? want->take - want->named : 0;
+	want->take = 1;
+}
+
 /* How things stand in the world: first come first. */
 static struct scene scene_of(const struct world *w)
 {
 	struct scene scene = {0};
+	struct record hold;
 
 	for (uint64_t id = 1; id <= w->n_requests; id++) {
 		const struct request *request = &w->requests[id - 1];
 		struct want *want = &scene.wants[scene.count];
 
-		if (request->closed || (request->answered && request->err != OK))
+		if (!request->acquire || request->closed ||
+			(request->answered && request->err != OK))
 			continue;
 		CHECK(++scene.count < PEOPLE * 20);
 		*want = (struct want){.id = id, .holds = request->answered};
@@ -66,7 +93,7 @@ static struct scene scene_of(const struct world *w)
 		want->slots = option_of(request->spec, "slots=");
 		want->take = option_of(request->spec, "take=");
 		strcpy(want->who, request->who);
-		strcpy(want->names, request->name);
+		names_note(want, engine_hold(w->engine, id, &hold) ? hold.names : request->name);
 		want->shared = strstr(request->spec, "@shared") != NULL;
 		scene_sort(&scene);
 	}
@@ -92,9 +119,9 @@ static bool waits(const struct scene *scene, const char *who)
 static bool meet(const struct want *a, const struct want *b)
 {
 	for (const char *c = a->names; *c; c++)
-		if (*c != '+' && strchr(b->names, *c))
+		if (strchr(b->names, *c))
 			return true;
-	return false;
+	return (a->need && b->named) || (b->need && (a->named || a->need));
 }
 
 /* Whether the one name has room for him, and nobody waits for it who came before. */
@@ -115,12 +142,25 @@ static bool has_room(const struct scene *scene, int i, char name)
 	return want->shared || held + want->take <= want->slots;
 }
 
+/* Returns true if the holders and the earlier waiters leave enough slots of `n`. */
+static bool has_slots(const struct scene *scene, int i)
+{
+	const int all = scene->wants[i].named + scene->wants[i].need;
+	int left = 0;
+
+	for (const char *slot = SLOTS; *slot; slot++)
+		left += has_room(scene, i, *slot);
+	for (int j = 0; j < i; j++)
+		left -= scene->wants[j].holds ? 0 : scene->wants[j].need;
+	return all == 0 || left >= all;
+}
+
 static bool may_have(const struct scene *scene, int i)
 {
 	for (const char *c = scene->wants[i].names; *c; c++)
-		if (*c != '+' && !has_room(scene, i, *c))
+		if (!has_room(scene, i, *c))
 			return false;
-	return true;
+	return has_slots(scene, i);
 }
 
 /* Leaves those who can never go on. */
@@ -236,6 +276,10 @@ static void act(struct world *w, uint64_t *seed, bool interrupts)
 	}
 	if (hold && dice % 100 < 40)
 		closes_id(w, hold);
+	else if (named)
+		opens(w, who,
+			named_specs[check_random(seed) %
+				(sizeof(named_specs) / sizeof(*named_specs))]);
 	else
 		opens(w, who, specs[check_random(seed) % (sizeof(specs) / sizeof(specs[0]))]);
 }
@@ -254,6 +298,12 @@ static void live(uint64_t seed, bool interrupts)
 {
 	struct world *w = world_suspicious();
 
+	if (named) {
+		declares(w, "n@slots=named", 0666);
+		declares(w, "n.x", 0666);
+		declares(w, "n.y", 0666);
+		declares(w, "n.z", 0666);
+	}
 	world = w;
 	w->step = step;
 	memset(places, 0, sizeof(places));
@@ -283,11 +333,20 @@ static void restless_lives(void)
 		live(seed, true);
 }
 
+static void named_lives(void)
+{
+	named = true;
+	for (uint64_t seed = 21; seed <= 30; seed++)
+		live(seed, seed % 2);
+	named = false;
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
 		{"who is in a deadlock is told, and nobody else", lives},
 		{"the same with interrupts", restless_lives},
+		{"the same with named slots", named_lives},
 	};
 
 	return CHECK_RUN(cases);
