@@ -56,6 +56,15 @@ static const char *const contradictions[] = {
 	GRANT("\"name\":\"free\",\"slots\":3,\"take\":2,\"slot_list\":[1,3]", "2"),
 	GRANT("\"name\":\"free\",\"slots\":999,\"take\":999,\"slot_list\":[0,1]", "2"),
 	ON_FILE("run/x", ",\"file\":7,\"slots\":2,\"take\":2"),
+	/* pools that a hold does not have, or of which it has no slot */
+	GRANT("\"name\":\"p.0\",\"pools\":\"p\"", "2"),
+	GRANT("\"name\":\"p\",\"pools\":\"p\"", "2"),
+	GRANT("\"name\":\"p+p.0\",\"pools\":\"p+p\"", "2"),
+	GRANT("\"name\":\"p+p.0+p.1\",\"pools\":\"p\",\"take\":2", "2"),
+	GRANT("\"name\":\"p+p.0\",\"pools\":\"p\",\"take\":4000000000", "2"),
+	GRANT("\"name\":\"p+p.0\",\"pools\":\"p\",\"slots\":2", "2"),
+	GRANT("\"name\":\"p+p.0\",\"pools\":\"p\",\"mode\":\"shared\"", "2"),
+	GRANT("\"name\":\"deploy+deploy.0\",\"pools\":\"deploy\"", "2"),
 	/* an end or a renewal of what is not held */
 	"{\"event\":\"release\",\"name\":\"deploy\",\"token\":2}",
 	"{\"event\":\"release\",\"name\":\"deploy\"}",

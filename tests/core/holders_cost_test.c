@@ -1,10 +1,12 @@
 /* Tests how the engine's work grows with the number of holders of one lock. To measure the work, it links a build of the
  * engine that counts the basic blocks it executes. */
 #include <stdio.h>
+#include <string.h>
 
 #include "core/engine.h"
 #include "core/rules/file_lock.h"
 #include "core/rules/hosts.h"
+#include "core/state/node.h"
 #include "harness/check.h"
 
 #define FEW 200
@@ -243,6 +245,70 @@ static void own_ranges(void)
 	is_linear(file);
 }
 
+static void declare(const char *file)
+{
+	struct change change = {.type = NODE_FILE, .mode = 0666, .at.folder = NODE_DECLARED};
+
+	strcpy(change.at.name, file);
+	fx.n_records = fx.n_answers = fx.n_paths = 0;
+	engine_step(engine,
+		&(struct event){.kind = EVENT_CHANGE,
+			.record = RECORD_CREATE,
+			.change = &change,
+			.who = {.owner = "root", .privileged = true}},
+		&fx);
+	CHECK(fx.n_records == 1 && engine_logged(engine, fx.records, "") == OK);
+}
+
+static const char *pool_file, *turn_spec;
+
+/* Counts FEW hand-overs of `turn_spec` in a queue of `count`, where `pool_file` and eight names under it are declared. */
+static void turns(void)
+{
+	declare(pool_file);
+	for (char slot[] = "p.0"; slot[2] < '8'; slot[2]++)
+		declare(slot);
+	for (int i = 0; i < count + FEW; i++) {
+		if (i == count)
+			blocks = 0;
+		step(i, (struct event){.kind = EVENT_ACQUIRE, .spec = spec_of(turn_spec)});
+		if (i >= count)
+			step(0,
+				(struct event){
+					.kind = EVENT_CLOSE, .id = (uint64_t)(i - count) + 1});
+	}
+	CHECK_EQUAL(engine_counters(engine)->releases, FEW);
+}
+
+/* Only the depth of the trees grows. */
+static void named_queue(void)
+{
+	static const char *const specs[] = {"p.3", "p", "p@take=3", "p+q"};
+
+	pool_file = "p@slots=named";
+	for (size_t i = 0; i < sizeof(specs) / sizeof(specs[0]); i++) {
+		turn_spec = specs[i];
+		const uint64_t few = blocks_of(turns, 20), many = blocks_of(turns, 1000);
+
+		printf("%llu blocks, then %llu\n", (unsigned long long)few,
+			(unsigned long long)many);
+		CHECK(2 * many <= 3 * few);
+	}
+}
+
+static void beside_named_slots(void)
+{
+	turn_spec = "deploy";
+	pool_file = "p";
+	const uint64_t plain = blocks_of(turns, 1);
+
+	pool_file = "p@slots=named";
+	const uint64_t beside = blocks_of(turns, 1);
+
+	printf("%llu blocks, then %llu\n", (unsigned long long)plain, (unsigned long long)beside);
+	CHECK(100 * beside <= 103 * plain);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -252,6 +318,8 @@ int main(void)
 		{"shared locks on a whole file", whole_file},
 		{"readers of one byte", one_range},
 		{"a byte for each holder", own_ranges},
+		{"a grant of a named slot does not grow with the queue", named_queue},
+		{"a plain lock costs the same beside named slots", beside_named_slots},
 	};
 
 	return CHECK_RUN(cases);

@@ -3,6 +3,7 @@
 
 #include "core/base/timer.h"
 #include "core/rules/import.h"
+#include "harness/declared_deed.h"
 #include "harness/deed.h"
 #include "harness/job_deed.h"
 
@@ -93,6 +94,26 @@ static void a_lease_keeps_its_user_token_and_end(void)
 	CHECK(!engine_lease(w->engine, "a"));
 	CHECK(got(w, touches(w, "alice", "b", NULL), OK));
 	CHECK(got(w, removes(w, "alice", "b"), OK));
+	world_destroy(w);
+}
+
+static void a_lease_gets_the_pools_of_this_mount(void)
+{
+	struct world *w = world_jumped(world_create());
+
+	declares(w, "gpu@slots=named", 0666);
+	declares(w, "gpu.0", 0666);
+	declares(w, "gpu.1", 0666);
+	CHECK(imports(w, "root", LEASE ",\"name\":\"gpu\",\"token\":8", 3000) != OK);
+	CHECK_EQUAL(imports(w, "root", LEASE ",\"name\":\"gpu.0\",\"token\":7", 3000), OK);
+	CHECK_EQUAL(imports(w, "root", LEASE ",\"name\":\"gpu+gpu.0\",\"token\":7", 4000), OK);
+	CHECK_EQUAL(imports(w, "root", LEASE ",\"name\":\"gpu.1\",\"mode\":\"shared\",\"token\":8",
+			    3000),
+		ERR_INVALID);
+	world_restart(w, true, true);
+	CHECK_EQUAL(engine_token(w->engine, engine_lease(w->engine, "gpu+gpu.0")), 7);
+	CHECK(got(w, opens(w, "bob", "gpu@try"), OK));
+	CHECK(got(w, opens(w, "bob", "gpu@try"), ERR_WOULD_WAIT));
 	world_destroy(w);
 }
 
@@ -329,6 +350,7 @@ int main(void)
 		{"tokens only jump ahead", tokens_only_jump_ahead},
 		{"a lease keeps its user, token and end", a_lease_keeps_its_user_token_and_end},
 		{"a lease stays a run or a visitor", a_lease_stays_a_run_or_a_visitor},
+		{"a lease gets the pools of this mount", a_lease_gets_the_pools_of_this_mount},
 		{"a lease lasts its TTL at most", a_lease_lasts_its_ttl_at_most},
 		{"the same lease is only extended", the_same_lease_is_only_extended},
 		{"a token in use is replaced", a_token_in_use_is_replaced},

@@ -1,14 +1,16 @@
 /* Tests that the index over a lock's holders and waiters changes no result. The same random events run three times: with
  * the index, without it, and with an index that often runs out of memory. */
 #include <stdio.h>
+#include <string.h>
 
 #include "core/engine.h"
 #include "core/rules/file_lock.h"
 #include "core/rules/hosts.h"
+#include "core/state/node.h"
 #include "harness/check.h"
 
 #define SEEDS 40
-#define STEPS 1500
+#define STEPS 2000
 #define PEOPLE 12
 #define BYTES 10
 
@@ -49,6 +51,8 @@ static void step(const struct event *event)
 		record++) {
 		note(record->kind);
 		note(record->token);
+		for (const char *c = record->names; *c; c++)
+			note((uint64_t)*c);
 		note((uint64_t)record->pid);
 		note(record->slot.count ? record->slot.numbers[0] : 0);
 		last_token = record->kind == RECORD_ACQUIRE ? record->token : last_token;
@@ -97,6 +101,32 @@ static void on_pool(struct event *event, struct spec *spec)
 	spec->reenter = event->kind == EVENT_LEASE_TAKE && below(2);
 }
 
+/* Turns that into a request about the pool with named slots. */
+static void on_named(struct spec *spec)
+{
+	static const char *const names[] = {"n", "n", "n", "n.a", "n.b", "n+z", "n.c+z"};
+
+	strcpy(spec->names, names[below(sizeof(names) / sizeof(names[0]))]);
+	spec->slots = 1;
+	spec->ttl_ms = 40;
+}
+
+static void declare(const char *file)
+{
+	static struct effects fx;
+	struct change change = {.type = NODE_FILE, .mode = 0666, .at.folder = NODE_DECLARED};
+
+	strcpy(change.at.name, file);
+	fx.n_records = fx.n_answers = fx.n_paths = 0;
+	engine_step(engine,
+		&(struct event){.kind = EVENT_CHANGE,
+			.record = RECORD_CREATE,
+			.change = &change,
+			.who = {.owner = "root", .privileged = true}},
+		&fx);
+	CHECK(fx.n_records == 1 && engine_logged(engine, fx.records, "") == OK);
+}
+
 /* Fills in the end of a recent wait or hold, or a tick. */
 static void ending(struct event *event)
 {
@@ -115,7 +145,7 @@ static void ending(struct event *event)
 static void event_random(uint64_t now_ns)
 {
 	const struct process_id family[] = {{.pid = 1 + (int32_t)below(PEOPLE)}, {.pid = 1}};
-	const uint32_t choice = below(10);
+	const uint32_t choice = below(13);
 	char owner[16];
 	struct spec spec;
 	struct event event = {
@@ -128,10 +158,12 @@ static void event_random(uint64_t now_ns)
 	event.relatives = 2;
 	if (choice < 6)
 		on_file(&event, &spec);
-	else if (choice < 8)
+	else if (choice < 11)
 		on_pool(&event, &spec);
 	else
 		ending(&event);
+	if (choice >= 8 && choice < 11)
+		on_named(&spec);
 	step(&event);
 }
 
@@ -147,6 +179,10 @@ static uint64_t digest_of(uint64_t seed, unsigned fails)
 	settings = *hosts_settings(engine);
 	settings.rules = RULES;
 	step(&(struct event){.kind = EVENT_SETTINGS, .settings = &settings});
+	declare("n@slots=named");
+	declare("n.a");
+	declare("n.b");
+	declare("n.c");
 	dice = seed;
 	digest = last_id = last_token = 0;
 	failing = fails;

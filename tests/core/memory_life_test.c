@@ -9,7 +9,7 @@
 /* A life in which an allocation fails now and then, one of the next few from each step on. */
 static struct world *scarce_life(uint64_t seed, int steps)
 {
-	struct life life = {.seed = seed};
+	struct life life = {.seed = seed, .named = seed > 4};
 	struct world *world = world_create();
 
 	memory_watch(world);
@@ -37,7 +37,7 @@ static void any_life_goes_on(void)
 	const long blocks = memory.blocks;
 	size_t denied = 0;
 
-	for (uint64_t seed = 1; seed <= 4; seed++) {
+	for (uint64_t seed = 1; seed <= 8; seed++) {
 		struct world *w = scarce_life(seed, 1500);
 		char *views = world_views(w, w->engine), *replayed;
 

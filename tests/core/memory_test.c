@@ -59,6 +59,18 @@ static void live_on(struct world *w)
 	reads(w, "dave"); /* to the end of the engine */
 }
 
+/* The same with named slots. */
+static void live_named(struct world *w)
+{
+	declares(w, "rig@slots=named", 0666);
+	declares(w, "rig.a", 0666);
+	declares(w, "rig.b", 0666);
+	opens(w, "alice", "rig+zip@take=2,ttl=1s");
+	opens(w, "bob", "rig@take=2,ttl=1s");
+	takes(w, "carol", "rig.b@timeout=1m", "1s");
+	advance(w, 5000);
+}
+
 /* Lives with little memory. How many were denied for it; `*hit`: whether anything failed. */
 static size_t live_with(long n, bool for_good, bool *hit)
 {
@@ -71,6 +83,7 @@ static size_t live_with(long n, bool for_good, bool *hit)
 	world_configure(world);
 	memory_fail(n, for_good);
 	live(world);
+	live_named(world);
 	live_on(world);
 	*hit = memory.failed > 0;
 	denied = world_answers(world, ERR_NO_MEMORY);
@@ -102,7 +115,7 @@ static void no_memory_denies_all_and_breaks_nothing(void)
 
 	for (long n = 1; n < 40; n++)
 		live_with(n, true, &hit);
-	CHECK_EQUAL(live_with(1, true, &hit), 22);
+	CHECK_EQUAL(live_with(1, true, &hit), 26);
 }
 
 /* Makes a declaration while the n-th allocation fails. Returns true if one did. */

@@ -1,4 +1,6 @@
-/* The engine against the naive model: every grant, denial and answer of random lives. */
+/* The engine against the naive model: every grant, denial and answer of random lives.
+ *
+ *	model_test FIRST LAST: runs the lives with named slots of these seeds, instead of the usual few. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -70,6 +72,8 @@ static void check_hold(const struct world *w, const struct asker *a)
 			if (a->slots[i] >> slot & 1)
 				CHECK_EQUAL(hold.slot.numbers[n++], slot);
 	CHECK_EQUAL(hold.slot.count, n);
+	CHECK_EQUAL(model_names(hold.names), a->names);
+	CHECK_EQUAL(model_names(hold.pools), a->pools);
 	CHECK_STRING(hold.detail, a->reason ? a->reason : "");
 }
 
@@ -93,7 +97,7 @@ static void check_stages(const struct world *w, const struct model *model)
 		*(a->stage == STAGE_HOLDS ? &holders : &waiters) += 1;
 	}
 	for (unsigned i = 0; i < MODEL_NAMES; i++) {
-		const char name[] = {'l', 'o', 'c', 'k', (char)('0' + i), '\0'};
+		const char *name = model_name[i];
 
 		CHECK_EQUAL(engine_lease(w->engine, name) != 0, leased >> i & 1);
 		CHECK_EQUAL(obstacle_cooldown(w->engine, name, &found),
@@ -114,7 +118,7 @@ static void check_jobs(const struct world *w, const struct model *model)
 		count++;
 	CHECK_EQUAL(count, model->n_memories);
 	for (const struct memory *m = model->memories; m < model->memories + count; m++) {
-		const char name[] = {'l', 'o', 'c', 'k', (char)('0' + m->name), '\0'};
+		const char *name = model_name[m->name];
 		char owner[OWNER_MAX + 1];
 		const struct job *job = job_find(w->engine, name, actor_of(m->who, owner).uid);
 
@@ -146,15 +150,16 @@ static void restart(struct world *w, struct model *model, uint64_t dice)
 	model_restart(model, same_boot, away_ms);
 }
 
-static void live(uint64_t seed)
+static void live(uint64_t seed, bool named)
 {
 	struct model *model = malloc(sizeof(*model));
 	struct world *w = world_limited(LIMIT_JOBS, MODEL_JOBS_OF_USER, MODEL_JOBS_OF_ALL);
-	struct life life = {.seed = seed};
+	struct life life = {.seed = seed, .named = named};
 	uint64_t highest = 0;
 
 	CHECK(model);
 	model_init(model);
+	model->order = named ? w : NULL;
 	model->epoch_ms = w->now.wall_ms;
 	for (int i = 0; i < STEPS; i++) {
 		struct act act = life_choose(&life, w);
@@ -171,7 +176,8 @@ static void live(uint64_t seed)
 			check_stages(w, model);
 		}
 	}
-	CHECK(model->evictions > 20 && log_has(w, "\"passed\"") && log_has(w, "\"no_run_of\""));
+	CHECK(log_has(w, "\"passed\"") && log_has(w, "\"no_run_of\""));
+	CHECK(named ? log_has(w, "\"pools\":\"db+rig\"") : model->evictions > 20);
 	CHECK(log_has(w, "\"outcome\"") && log_has(w, "\"ack\"") && log_has(w, "\"guard\""));
 	world_destroy(w);
 	free(model);
@@ -180,14 +186,25 @@ static void live(uint64_t seed)
 static void lives(void)
 {
 	for (uint64_t seed = 100; seed < 100 + LIVES; seed++)
-		live(seed);
+		live(seed, false);
 }
 
-int main(void)
+static void named_lives(void)
+{
+	for (uint64_t seed = 200; seed < 200 + LIVES; seed++)
+		live(seed, true);
+}
+
+int main(int argc, char **argv)
 {
 	static const struct check_case cases[] = {
 		{"the engine answers as the model says", lives},
+		{"the same with named slots", named_lives},
 	};
 
-	return CHECK_RUN(cases);
+	if (argc != 3)
+		return CHECK_RUN(cases);
+	for (uint64_t s = strtoull(argv[1], NULL, 10); s <= strtoull(argv[2], NULL, 10); s++)
+		live(s, true);
+	return 0;
 }

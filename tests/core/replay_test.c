@@ -8,6 +8,7 @@
 
 #define STEPS 25000
 #define CHECKPOINTS 8
+#define NAMED 1000000 /* the lives with named slots have the seeds from here on */
 
 /* A life, and where the checkpoints of its log stand. */
 struct run {
@@ -54,14 +55,14 @@ static struct world *bounded(void)
 static struct run run_life(uint64_t seed, int steps)
 {
 	struct run run = {.world = bounded()};
-	struct life life = {.seed = seed};
+	struct life life = {.seed = seed, .named = seed >= NAMED};
 
 	for (int i = 0; i < steps; i++) {
 		/* Some steps come as one batch, within which no time passes. */
 		struct act act = life_choose(&life, run.world);
 
 		if (run.world->batching &&
-			(act.kind >= ACT_ADVANCE || !effects_room(&run.world->fx)))
+			(act.kind >= ACT_DECLARE || !effects_room(&run.world->fx)))
 			world_commit(run.world);
 		life_do(run.world, &act);
 		if (i % 3 == 0 && effects_room(&run.world->fx))
@@ -86,7 +87,8 @@ static uint64_t lives = 3;
 
 static void the_same_seed_gives_the_same_bytes(void)
 {
-	for (uint64_t seed = 1; seed <= lives; seed++) {
+	for (uint64_t n = 0; n < 2 * lives; n++) {
+		const uint64_t seed = 1 + n / 2 + n % 2 * NAMED;
 		struct run a = run_life(seed, 4000), b = run_life(seed, 4000);
 		char *first = world_picture(a.world, a.world->engine);
 		char *second = world_picture(b.world, b.world->engine);
@@ -139,8 +141,8 @@ static struct text jobs_of(const struct world *w, const struct engine *engine)
 
 static void every_checkpoint_leads_to_the_same_end(void)
 {
-	for (uint64_t seed = 10; seed < 10 + lives; seed++) {
-		struct run run = run_life(seed, STEPS);
+	for (uint64_t n = 0; n < 2 * lives; n++) {
+		struct run run = run_life(10 + n / 2 + n % 2 * NAMED, STEPS);
 		struct world *w = run.world;
 
 		unfreezes(w, "root", "@all");

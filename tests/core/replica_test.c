@@ -14,7 +14,7 @@
 #include "harness/replicas.h"
 
 #define STEPS 3000
-#define LIVES 6
+#define LIVES 10
 
 /* A host restarts. One of its waiters still waits, or was interrupted and may come back. */
 static void requeues(struct world *w, const char *who, bool waits)
@@ -77,7 +77,7 @@ static void fate(struct world *w, uint64_t dice)
 static void live(uint64_t first)
 {
 	struct world *w = cluster_create();
-	struct life life = {.seed = first};
+	struct life life = {.seed = first, .named = first % 2 == 0};
 
 	cluster_seed(~first);
 	w->settings.deadlock_ms = 20;

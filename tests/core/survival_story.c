@@ -302,7 +302,7 @@ static struct world *live(uint64_t seed, uint64_t often)
 {
 	struct world *w = world_create();
 	/* After a crash a waiter asks for its watch again, even if that was changed meanwhile. */
-	struct life life = {.seed = seed, .watchless = true};
+	struct life life = {.seed = seed, .watchless = true, .named = seed > 8};
 
 	for (int i = 0; i < 2000; i++) {
 		struct act act = life_choose(&life, w);
@@ -339,7 +339,7 @@ static void without_denials(struct text *story)
 
 static void a_life_with_deaths_is_the_same_life(void)
 {
-	for (uint64_t seed = 1; seed <= 8; seed++) {
+	for (uint64_t seed = 1; seed <= 14; seed++) {
 		struct world *a = live(seed, 0), *b = live(seed, 10);
 		char *first = world_views(a, a->engine), *second = world_views(b, b->engine);
 

@@ -37,7 +37,9 @@ static void spec_check(const struct spec *spec)
 	CHECK(spec->ttl_ms == TIME_NONE || (spec->ttl_ms > 0 && spec->ttl_ms <= DURATION_MAX_MS));
 	CHECK(spec->timeout_ms == TIME_NONE || spec->timeout_ms <= DURATION_MAX_MS);
 	CHECK(spec->slots >= 1 && (spec->slots == 1 || spec->mode == MODE_EXCLUSIVE));
-	CHECK(spec->take >= 1 && spec->take <= spec->slots && spec->outcome <= OUTCOME_MAX);
+	/* Without `slots` and `shared`, a name may have named slots. */
+	CHECK(spec->take <= spec->slots || (spec->slots == 1 && spec->mode == MODE_EXCLUSIVE));
+	CHECK(spec->take >= 1 && !spec->named && spec->outcome <= OUTCOME_MAX);
 	CHECK(spec->token <= TOKENS_MOST && (spec->token || !spec->cooldown));
 	CHECK(spec->overdue_ms <= OVERDUE_MAX_MS);
 	CHECK(spec->every_ms <= DURATION_MAX_MS && !(spec->latest && spec->timeout_ms == 0));
@@ -159,7 +161,8 @@ static void explanation_check(const char *text, size_t len, bool lease, int err)
 	text_finish(&why);
 }
 
-/* The name of a declaration is explained exactly if it is refused. Without a '*' it is a spec with the same terms. */
+/* The name of a declaration is explained exactly if it is refused. Without a '*' it is a spec with the same terms,
+ * unless it has `slots=named`. */
 static void terms_check(const char *text, size_t len)
 {
 	static const struct spec_defaults none = {TIME_NONE, TIME_NONE};
@@ -174,8 +177,11 @@ static void terms_check(const char *text, size_t len)
 		return;
 	CHECK(pattern_check(terms.pattern, strlen(terms.pattern)) == OK);
 	CHECK(pattern_matches(terms.pattern, terms.pattern));
+	CHECK(terms.named == (memmem(text, len, "slots=named", strlen("slots=named")) != NULL));
 	if (pattern_is_prefix(terms.pattern)) {
-		CHECK(terms.overdue_ms == 0);
+		CHECK(terms.overdue_ms == 0 && !terms.named);
+	} else if (terms.named) {
+		CHECK(terms.slots == 0 && spec_parse(text, len, &none, &spec) != OK);
 	} else if (len <= SPEC_MAX) {
 		CHECK(spec_parse(text, len, &none, &spec) == OK);
 		CHECK(strcmp(spec.names, terms.pattern) == 0 &&

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "declared_deed.h"
 #include "deed.h"
 
 #define PEOPLE 6
@@ -185,6 +186,36 @@ static uint64_t twin_find(const struct world *world)
 	return 0;
 }
 
+/* Makes a request one for named slots. A few of the options do not suit those. */
+static void slots_choose(struct life *life, char spec[SPEC_ROOM], bool lease)
+{
+	static const char *const names[] = {"rig", "rig", "rig", "rig", "rig.a", "rig.a", "rig.b",
+		"rig.c", "rig.a+rig.c", "db", "db.a", "db+rig", "rig+db.b", "rig+lock0",
+		"lock1+rig.b", "db+lock0+rig"};
+	static const char *const of_open[] = {"", "", "@try", "@timeout=200ms,ttl=100ms",
+		"@ttl=50ms", "@frozen=wait,timeout=900ms", "@frozen=wait,ttl=70ms", "@bind=pid",
+		"@latest", "@take=2", "@take=2,ttl=60ms", "@take=2,try",
+		"@take=2,frozen=wait,timeout=500ms", "@take=3,timeout=300ms", "@shared,try"};
+	static const char *const of_lease[] = {"", "@owner=ci", "@timeout=150ms",
+		"@timeout=1s,frozen=wait", "@timeout=300ms,latest", "@reenter,ttl=90ms",
+		"@reenter,ttl=90ms,timeout=1s", "@reenter,ttl=90ms,timeout=1s,take=2"};
+
+	strcpy(spec, ANY(life, names));
+	strcat(spec, lease ? ANY(life, of_lease) : ANY(life, of_open));
+}
+
+/* Chooses the names and the options of a request. */
+static void spec_choose(struct life *life, struct act *act, bool lease)
+{
+	if (life->named && below(life, 4)) {
+		slots_choose(life, act->spec, lease);
+	} else {
+		names_choose(life, act->spec);
+		options_choose(life, act->spec, lease);
+	}
+	pass_choose(life, act);
+}
+
 /* Somebody asks for something; or, rather often, who was interrupted asks again. */
 static void open_choose(struct life *life, const struct world *world, struct act *act)
 {
@@ -200,9 +231,7 @@ static void open_choose(struct life *life, const struct world *world, struct act
 	const unsigned person = (unsigned)below(life, PEOPLE), thread = (unsigned)below(life, 5);
 
 	snprintf(act->who, sizeof(act->who), "u%u/%u", person, thread);
-	names_choose(life, act->spec);
-	options_choose(life, act->spec, false);
-	pass_choose(life, act);
+	spec_choose(life, act, false);
 }
 
 /* Somebody wants something of a lease: mostly of one that is his. */
@@ -217,9 +246,7 @@ static void lease_choose(struct life *life, const struct world *world, struct ac
 		act->ttl = ttls[below(life, 3)];
 		if (world->pending > CROWD || below(life, 3) == 0)
 			return;
-		names_choose(life, act->spec);
-		options_choose(life, act->spec, true);
-		pass_choose(life, act);
+		spec_choose(life, act, true);
 	} else if (id && world->requests[id - 1].lease && below(life, 4)) {
 		strcpy(act->spec, world->requests[id - 1].spec);
 		if (below(life, 4))
@@ -234,7 +261,7 @@ static void break_choose(struct life *life, const struct world *world, struct ac
 	strcpy(act->spec, id ? world->requests[id - 1].name : "lock0");
 	act->token = id && below(life, 4) ? world->requests[id - 1].token : below(life, 9);
 	if (below(life, 2))
-		act->spec[5] = '\0'; /* one of its names is enough */
+		act->spec[strcspn(act->spec, "+")] = '\0'; /* one of its names is enough */
 }
 
 /* Lets some threads ask for a watch or be a guard. Turns some thaws into commands about a job, and some renewals into outcomes.
@@ -277,10 +304,44 @@ static struct act act_begin(struct life *life, const struct world *world)
 	return act;
 }
 
+/* Lets root add, restrict or retire a slot, or make or unmake the pool `db`. Returns false if something else is to happen. */
+static bool declare_choose(struct life *life, struct act *act)
+{
+	static const char *const files[] = {
+		"rig@slots=named", "db@slots=named", "db.a", "db.b", "rig.a", "rig.b", "rig.c"};
+	static const uint32_t modes[] = {0, 0644, 0666, 0666, 0666, 0666, 0666, 0666};
+	const size_t count = sizeof(files) / sizeof(files[0]);
+	const bool begins = life->declared < count;
+
+	if (!begins && below(life, 25))
+		return false;
+	*act = (struct act){.kind = ACT_DECLARE, .mode = begins ? 0666 : ANY(life, modes)};
+	strcpy(act->spec, files[begins ? life->declared++ : 1 + below(life, count - 1)]);
+	if (strchr(act->spec, '@') && act->mode != 0666)
+		act->mode = 0;
+	return true;
+}
+
+/* Turns an act that has just a name to a pool or a slot. Only root freezes those, since they are declared. */
+static void target_choose(struct life *life, struct act *act)
+{
+	static const char *const names[] = {"rig", "rig.a", "rig.b", "rig.c", "db", "db.a"};
+	static const char *const wide[] = {"rig.*", "db*"};
+
+	strcpy(act->spec, ANY(life, names));
+	if (act->kind != ACT_FREEZE && act->kind != ACT_UNFREEZE)
+		return;
+	strcpy(act->who, "root");
+	if (below(life, 8) == 0)
+		strcpy(act->spec, ANY(life, wide));
+}
+
 struct act life_choose(struct life *life, const struct world *world)
 {
 	struct act act = act_begin(life, world);
 
+	if (life->named && declare_choose(life, &act))
+		return act;
 	switch (act.kind) {
 	case ACT_OPEN: open_choose(life, world, &act); break;
 	case ACT_CLOSE:
@@ -305,6 +366,11 @@ struct act life_choose(struct life *life, const struct world *world)
 	case ACT_SUSPEND: act.ms *= 20; break;
 	default: break;
 	}
+	if (life->named &&
+		(act.kind == ACT_FREEZE || act.kind == ACT_UNFREEZE ||
+			act.kind == ACT_RENEW_NAME) &&
+		below(life, 3))
+		target_choose(life, &act);
 	if (act.kind == ACT_FREEZE || act.kind == ACT_UNFREEZE)
 		key_choose(life, act.spec);
 	if (!life->watchless)
@@ -322,6 +388,18 @@ static void lease_remove(struct world *world, const struct act *act)
 			strchr(act->spec, '@') ? ',' : '@', outcome_word(act->outcome),
 			outcome_number(act->outcome));
 	removes(world, act->who, spec);
+}
+
+static void declare(struct world *world, const struct act *act)
+{
+	const bool exists = entry_find(node_find(world->engine, NODE_DECLARED), act->spec);
+
+	if (!act->mode)
+		undeclares(world, act->spec);
+	else if (exists)
+		gives(world, act->spec, "root", act->mode);
+	else
+		declares(world, act->spec, act->mode);
 }
 
 void life_do(struct world *world, const struct act *act)
@@ -348,6 +426,7 @@ void life_do(struct world *world, const struct act *act)
 	case ACT_FORGET: forgets(world, act->who, act->spec); break;
 	case ACT_ACK: acks(world, act->who, act->spec); break;
 	case ACT_OUTCOME: concludes(world, act->id, act->outcome); break;
+	case ACT_DECLARE: declare(world, act); break;
 	case ACT_ADVANCE: advance(world, act->ms); break;
 	case ACT_STALL: stall(world, act->ms); break;
 	case ACT_SUSPEND: suspended(world, act->ms); break;

@@ -24,6 +24,7 @@ enum act_kind {
 	ACT_FORGET,
 	ACT_ACK,
 	ACT_OUTCOME,
+	ACT_DECLARE,
 	ACT_ADVANCE, /* from here on time passes */
 	ACT_STALL,
 	ACT_SUSPEND,
@@ -40,12 +41,15 @@ struct act {
 	uint64_t id;          /* of a request, which can be closed, interrupted or renewed */
 	uint64_t token, ms;
 	uint32_t outcome; /* with which a hold or a lease ends */
+	uint32_t mode;    /* that an ACT_DECLARE gives the file `spec`; 0 removes it */
 };
 
 struct life {
 	uint64_t seed;
 	uint64_t again; /* the request that was interrupted last; 0: none */
 	bool watchless; /* no request has `overdue`, and there are no marks, early outcomes or commands about jobs */
+	bool named; /* it also declares and uses the pools `db` and `rig`, which have named slots */
+	unsigned declared; /* how many of their files it has created at its beginning */
 };
 
 /* What is done next: something that the kernel could do to a daemon. */

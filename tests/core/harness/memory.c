@@ -70,15 +70,19 @@ void memory_fail(long n, bool for_good)
 
 static struct world *watched;
 
-/* Returns true if the step did nothing but refuse this request. Only a cooldown and the conversion of a range need memory
- * at their grant. Their claim may have waited by then. That of a cooldown may also have replaced a waiter. */
+/* Returns true if the step did nothing but refuse this request. Only a cooldown, the choice of a named slot and the
+ * conversion of a range need memory at their grant. Their claim may have waited by then. That of the first two may also have
+ * replaced a waiter. */
 static bool is_alone(const struct event *event, const struct answer *answer, uint64_t waiters)
 {
 	const struct request *request = &watched->requests[(uintptr_t)answer->request - 1];
 
 	if (request->hold == HOLD_FCNTL && answer->request != event->request)
 		return false;
-	return !strstr(request->spec, "every") ||
+	const bool chooses = names_have(request->name, "db") || names_have(request->name, "rig") ||
+		(strstr(request->spec, "take=") && !strstr(request->spec, "slots="));
+
+	return !(chooses || strstr(request->spec, "every")) ||
 		(answer->request == event->request && waiters == 0);
 }
 

@@ -20,12 +20,21 @@ bool same_user(const char *a, const char *b)
 	return strncmp(a, b, len) == 0 && (b[len] == '/' || b[len] == '\0');
 }
 
+const char *const model_name[MODEL_NAMES] = {"db", "db.a", "db.b", "lock0", "lock1", "lock2",
+	"lock3", "lock4", "rig", "rig.a", "rig.b", "rig.c"};
+
 unsigned model_names(const char *spec)
 {
 	unsigned names = 0;
 
-	for (const char *at = spec; (at = strstr(at, "lock")); at += 4)
-		names |= 1U << (at[4] - '0');
+	for (const char *at = spec; at; at = strchr(at, '+') ? strchr(at, '+') + 1 : NULL) {
+		const size_t len = strcspn(at, "+@*");
+
+		for (int i = 0; i < MODEL_NAMES; i++)
+			if (strncmp(model_name[i], at, len) == 0 &&
+				(at[len] == '*' || !model_name[i][len]))
+				names |= 1U << i;
+	}
 	return names;
 }
 
@@ -78,11 +87,10 @@ bool model_frozen(const struct model *model, unsigned names, const struct asker 
 	for (const struct frozen *f = model->frozen; f < model->frozen + MODEL_FREEZES; f++)
 		if (f->thaws != NEVER && (f->names & names) && !may_pass(asker, f))
 			return true;
-	return false;
+	return asker && model_short(model, asker);
 }
 
-/* Returns true if an asker that is not frozen owes that to its pass, and so goes before an earlier one that is. */
-static bool overtakes(
+bool model_overtakes(
 	const struct model *model, const struct asker *asker, const struct asker *earlier)
 {
 	return model_frozen(model, asker->names, NULL) &&
@@ -132,8 +140,7 @@ static bool cools(const struct model *model, const struct asker *asker)
 	return false;
 }
 
-/* Returns true if `held` is a lease with the user and the label of a request for one. */
-static bool same_label(const struct asker *held, const struct asker *asker)
+bool same_label(const struct asker *held, const struct asker *asker)
 {
 	return is_leased(held) && asker->lease && same_user(held->who, asker->who) &&
 		strcmp(held->asked.owner, asker->asked.owner) == 0;
@@ -142,7 +149,7 @@ static bool same_label(const struct asker *held, const struct asker *asker)
 bool model_reenter(struct model *model, struct asker *asker)
 {
 	for (struct asker *a = model->askers; a < model->askers + model->count; a++) {
-		if (!asker->asked.reenter || !same_label(a, asker) || a->names != asker->names ||
+		if (!asker->asked.reenter || !same_label(a, asker) || !model_could_get(asker, a) ||
 			a->asked.mode != asker->asked.mode || a->asked.take != asker->asked.take)
 			continue;
 		a->asked.ttl_ms = asker->asked.ttl_ms;
@@ -199,7 +206,7 @@ static bool has_room(const struct model *model, const struct asker *asker, unsig
 		if (!(a->names & name))
 			continue;
 		if (a->stage == STAGE_WAITS && a < asker && !cools(model, a) &&
-			!overtakes(model, asker, a))
+			!model_overtakes(model, asker, a))
 			return false;
 		if (a->stage != STAGE_HOLDS)
 			continue;
@@ -217,7 +224,7 @@ void model_bury(struct model *model, uint64_t id)
 			model->dying[i] = model->dying[--model->n_dying];
 }
 
-static unsigned dying_names(const struct model *model)
+unsigned dying_names(const struct model *model)
 {
 	unsigned names = 0;
 
@@ -234,9 +241,9 @@ static unsigned names_ahead(const struct model *model, unsigned names)
 	for (const struct asker *a = model->askers; a < model->askers + model->count; a++) {
 		if (a->stage != STAGE_WAITS || cools(model, a))
 			continue;
-		if (a->names & names & ~seen)
+		if (model_queues(a) & names & ~seen)
 			more |= a->names;
-		seen |= a->names;
+		seen |= model_queues(a);
 	}
 	return more == names ? names : names_ahead(model, more);
 }
@@ -260,7 +267,7 @@ static bool fits_beside(const struct model *model, const struct asker *asker, un
 bool model_spares(const struct model *model, const struct asker *asker)
 {
 	for (int i = 0; i < MODEL_NAMES; i++)
-		if ((asker->names & 1U << i) && !fits_beside(model, asker, 1U << i))
+		if ((asker->names & ~asker->pools & 1U << i) && !fits_beside(model, asker, 1U << i))
 			return false;
 	return (names_ahead(model, asker->names) & dying_names(model)) &&
 		(asker->ripe || !cools(model, asker));
@@ -288,18 +295,42 @@ static bool spared_refuse(struct model *model)
 
 static bool can_have_all(const struct model *model, const struct asker *asker)
 {
-	if (asker->names & dying_names(model))
+	const unsigned names = asker->names & ~asker->pools;
+
+	if (names & dying_names(model))
 		return false;
 	for (int i = 0; i < MODEL_NAMES; i++)
-		if ((asker->names & 1U << i) && !has_room(model, asker, 1U << i))
+		if ((names & 1U << i) && !has_room(model, asker, 1U << i))
 			return false;
 	return true;
+}
+
+/* Returns true if a waiter can be granted now, and adds the slots that it would get to `chosen`. */
+static bool fits(const struct model *model, const struct asker *asker, unsigned *chosen)
+{
+	return asker->stage == STAGE_WAITS && !model_frozen(model, asker->names, asker) &&
+		!cools(model, asker) && can_have_all(model, asker) &&
+		model_choose(model, asker, chosen);
+}
+
+/* Returns true if another waiter that fits got its token first in model::order. */
+static bool yields(const struct model *model, const struct asker *asker)
+{
+	const struct request *requests = model->order->requests;
+	const uint64_t own = requests[asker->id - 1].token;
+
+	for (const struct asker *a = model->askers; a < model->askers + model->count; a++)
+		if (requests[a->id - 1].token && (!own || requests[a->id - 1].token < own) &&
+			fits(model, a, &(unsigned){0}))
+			return true;
+	return false;
 }
 
 /* Grants or refuses what one asks for, if the moment has come. */
 static bool settle_one(struct model *model, struct asker *asker)
 {
 	bool frozen = model_frozen(model, asker->names, asker);
+	unsigned chosen = 0;
 
 	if (model_reenter(model, asker))
 		return true;
@@ -308,8 +339,9 @@ static bool settle_one(struct model *model, struct asker *asker)
 		model_remove(model, asker);
 		return true;
 	}
-	if (frozen || cools(model, asker) || !can_have_all(model, asker))
+	if (!fits(model, asker, &chosen) || (model->order && yields(model, asker)))
 		return false;
+	asker->names |= chosen;
 	for (int i = 0; i < MODEL_NAMES; i++)
 		if (asker->names & 1U << i)
 			name_give(model, asker, i);
@@ -319,7 +351,7 @@ static bool settle_one(struct model *model, struct asker *asker)
 			(a->names & asker->names))
 			model_wait(model, a);
 	model_arm(model, asker, model_after(model, asker->lease, asker->asked.ttl_ms));
-	model_answer(model, asker->id, OK, asker->names);
+	model_answer(model, asker->id, OK, asker->names & ~asker->pools);
 	return true;
 }
 

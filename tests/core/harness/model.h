@@ -10,14 +10,14 @@
 #include "core/base/spec.h"
 #include "life.h"
 
-#define MODEL_NAMES 5
-#define MODEL_FREEZES 24  /* keys that a life uses */
+#define MODEL_NAMES 12
+#define MODEL_FREEZES 48  /* keys that a life uses */
 #define MODEL_ASKERS 1000 /* more than ever wait or hold at a time */
 #define MODEL_ANSWERS 1000
 
 #define MODEL_JOBS_OF_USER 4
 #define MODEL_JOBS_OF_ALL 18
-#define MODEL_MEMORIES 64 /* enough for a record of each name and user */
+#define MODEL_MEMORIES 96 /* enough for a record of each name and user */
 
 #define NEVER UINT64_MAX
 
@@ -36,6 +36,8 @@ struct asker {
 	bool replaced; /* by a later one with `latest` */
 	unsigned slots[MODEL_NAMES]; /* a bit for each number that it has there */
 	unsigned names;              /* a bit for each */
+	unsigned pools;              /* those of its names that have named slots */
+	int wants;                   /* slots of each of those; its `asked.take` is 1 */
 	char who[16], spec[SPEC_ROOM];
 	const char *reason; /* or NULL */
 	uint32_t outcome;   /* that it has reported early */
@@ -76,6 +78,11 @@ struct model {
 		bool wants;         /* it has asked for a watch, and there was no room */
 	} memories[MODEL_MEMORIES]; /* in the order of their last runs */
 	int n_memories, evictions;
+	/* If several waiters fit at once, the rules leave open who chooses a slot first. So with named slots the model follows the
+	 * order of this world's tokens, among those that fit. Otherwise it is NULL. */
+	const struct world *order;
+	unsigned declared,
+		restricted;        /* names with a file, and those of them that admit only root */
 	int64_t epoch_ms;          /* the time of day at which the clocks began */
 	uint64_t now, slept, arms; /* milliseconds; CLOCK_BOOTTIME is the sum */
 	uint64_t failed;           /* jobs, since the last restart */
@@ -98,8 +105,39 @@ void model_restart(struct model *model, bool same_boot, int64_t away_ms);
 /* Who asked this; NULL: he neither waits nor holds any more. */
 struct asker *model_find(struct model *model, uint64_t id);
 
-/* The bit of each name in a spec. */
+/* All names that a life uses, sorted. */
+extern const char *const model_name[MODEL_NAMES];
+
+/* The bit of each name in a spec, or of each that a prefix matches. */
 unsigned model_names(const char *spec);
+
+/* Does an ACT_DECLARE. */
+void model_declare(struct model *model, const struct act *act, uint64_t id);
+
+/* Sets the pools of a new asker, and adds them to its names. */
+void model_complete(const struct model *model, struct asker *asker);
+
+/* Returns true if too few slots are in service for a waiter. */
+bool model_short(const struct model *model, const struct asker *asker);
+
+/* Returns the names in whose queues a waiter stands. At a pool it does only if it wants a slot that it does not name. */
+unsigned model_queues(const struct asker *asker);
+
+/* Returns true if the pools of a waiter have slots for it, and adds those that it would get to `names`. */
+bool model_choose(const struct model *model, const struct asker *asker, unsigned *names);
+
+/* Returns true if `held` has the names that a grant to `asker` could have. */
+bool model_could_get(const struct asker *asker, const struct asker *held);
+
+/* Returns true if an asker that is not frozen owes that to its pass, and so goes before an earlier one that is. */
+bool model_overtakes(
+	const struct model *model, const struct asker *asker, const struct asker *earlier);
+
+/* Returns true if `held` is a lease with the user and the label of a request for one. */
+bool same_label(const struct asker *held, const struct asker *asker);
+
+/* Returns the names of the dying holds. */
+unsigned dying_names(const struct model *model);
 
 /* What happened: an answer, a deadline that is set, one who leaves; then everybody gets what he can
  * have by now. For the files of the model alone. */
@@ -156,7 +194,8 @@ static inline bool ripens(const struct asker *asker)
 	return asker->stage == STAGE_WAITS && asker->asked.retry_ms && !asker->ripe;
 }
 
-/* Returns true if one of these names has a freeze that `asker` does not pass. NULL passes none. */
+/* Returns true if one of these names has a freeze that `asker` does not pass. NULL passes none. An asker with too few
+ * slots in service is frozen too. */
 bool model_frozen(const struct model *model, unsigned names, const struct asker *asker);
 
 /* `ms` from now on the clock that stands still in sleep, or on CLOCK_BOOTTIME. */

@@ -50,6 +50,7 @@ static struct asker *asker_add(struct model *model, const struct act *act)
 		CHECK(spec_parse(act->spec, strlen(act->spec), &none, &asker->asked) == OK);
 	if (asker->lease && asker->asked.ttl_ms == TIME_NONE)
 		asker->asked.ttl_ms = ms_of(act->ttl);
+	model_complete(model, asker);
 	asker->job = asker->asked.overdue_ms || asker->asked.every_ms;
 	if (!asker->asked.owner[0])
 		strncpy(asker->asked.owner, act->who, strcspn(act->who, "/"));
@@ -113,8 +114,16 @@ static void model_ask(struct model *model, const struct act *act, uint64_t id)
 {
 	struct asker *asker = asker_add(model, act), *paused = paused_find(model, asker);
 
-	model_watch(model, asker);
 	model->count--; /* until it is known to be new, and to fit */
+	if (asker->asked.take > asker->asked.slots) {
+		model_answer(model, id, ERR_INVALID, 0);
+		return;
+	}
+	model_watch(model, asker);
+	if (asker->pools && asker->asked.mode == MODE_SHARED) {
+		model_answer(model, id, ERR_INVALID, 0);
+		return;
+	}
 	if (!paused && slots_differ(model, asker->names, asker->asked.slots)) {
 		model_answer(model, id, misfit(model, asker), 0);
 		return;
@@ -172,7 +181,8 @@ static bool cuts_short(struct model *model, const struct asker *asker, const str
 
 static bool needs_label(const struct asker *asker)
 {
-	return asker->lease && (asker->asked.mode == MODE_SHARED || asker->asked.slots > 1);
+	return asker->lease &&
+		(asker->asked.mode == MODE_SHARED || asker->asked.slots > 1 || asker->pools);
 }
 
 /* What a process of one of these users holds, else what the first of them has leased. */
@@ -232,7 +242,8 @@ static void model_lease(struct model *model, const struct act *act, uint64_t id)
 		if (!is_lease_on(a, names))
 			continue;
 		leases++;
-		if (same_user(act->who, a->who) && ci == labelled)
+		if (same_user(act->who, a->who) && ci == labelled &&
+			(!asker || a->token < asker->token))
 			asker = a;
 		if (ci || !labelled) {
 			meant = a;
@@ -348,7 +359,7 @@ static struct frozen *frozen_of(struct model *model, const char *key)
 		CHECK(++frozen < model->frozen + MODEL_FREEZES);
 	strcpy(frozen->key, key);
 	strcpy(frozen->label, strchr(key, '=') ? strchr(key, '=') + 1 : "");
-	frozen->names = key[0] == '@' || key[4] == '*' ? ~0U : model_names(key);
+	frozen->names = key[0] == '@' ? ~0U : model_names(key);
 	return frozen;
 }
 
@@ -417,6 +428,7 @@ void model_do(struct model *model, const struct act *act, uint64_t id)
 	case ACT_ACK:
 	case ACT_FORGET: model_command(model, act, id); break;
 	case ACT_OUTCOME: model_outcome(model, act, id); break;
+	case ACT_DECLARE: model_declare(model, act, id); break;
 	case ACT_ADVANCE: model_advance(model, act->ms); break;
 	case ACT_STALL: model->now += act->ms; return;
 	case ACT_SUSPEND: model->slept += act->ms; break;

@@ -148,7 +148,7 @@ void model_ran(struct model *model, const struct asker *asker, char run)
 void model_watch(struct model *model, const struct asker *asker)
 {
 	for (int name = 0; asker->asked.overdue_ms && name < MODEL_NAMES; name++) {
-		if (!(asker->names & 1U << name))
+		if (!(model_names(asker->spec) & 1U << name))
 			continue;
 		struct memory *memory = memory_find(model, name, asker->who);
 
@@ -183,7 +183,7 @@ void model_command(struct model *model, const struct act *act, uint64_t id)
 	enum err err = ERR_ABSENT;
 
 	for (struct memory *m = model->memories + model->n_memories; m-- > model->memories;) {
-		if (m->name != act->spec[4] - '0')
+		if (!(model_names(act->spec) & 1U << m->name))
 			continue;
 		if (same_user(act->who, "root") || same_user(act->who, m->who)) {
 			if (act->kind == ACT_FORGET)
