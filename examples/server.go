@@ -19,16 +19,19 @@ import (
 // ErrLost means that the lock was broken or has expired, or that its daemon has stopped.
 var ErrLost = errors.New("lost the lock")
 
-// WithLock waits for the lock at path until ctx is done. It then calls work with the fencing token,
-// and holds the lock until work returns. If the lock is lost, it cancels the context of work and
-// returns ErrLost. It does not renew a TTL.
-func WithLock(ctx context.Context, path string, work func(ctx context.Context, token uint64) error) error {
+// Slots has the slots of each pool in a hold, such as {"gpu": {"2"}}.
+type Slots map[string][]string
+
+// WithLock waits for the lock at path until ctx is done. It then calls work with the fencing token
+// and the slots, and holds the lock until work returns. If the lock is lost, it cancels the context
+// of work and returns ErrLost. It does not renew a TTL.
+func WithLock(ctx context.Context, path string, work func(ctx context.Context, token uint64, slots Slots) error) error {
 	lock, err := acquire(ctx, path)
 	if err != nil {
 		return &os.PathError{Op: "lock", Path: path, Err: err}
 	}
 	defer lock.Close()
-	token, held := readHold(lock)
+	hold, held := readHold(lock)
 	if !held {
 		return ErrLost
 	}
@@ -40,7 +43,7 @@ func WithLock(ctx context.Context, path string, work func(ctx context.Context, t
 			time.Sleep(250 * time.Millisecond)
 		}
 	}()
-	err = work(ctx, token)
+	err = work(ctx, hold.Token, hold.slots())
 	if _, held := readHold(lock); !held {
 		return ErrLost
 	}
@@ -124,24 +127,50 @@ func setSignalMask(mask uint64) (old uint64) {
 	return old
 }
 
-// readHold returns the lock's token, and whether the lock is still open and held.
-func readHold(lock *os.File) (token uint64, held bool) {
-	var hold struct {
-		Token uint64
-		State string
+// holdLine is the JSON that a lock's descriptor returns.
+type holdLine struct {
+	Token     uint64
+	State     string
+	Name      string
+	Names     []string
+	Slot      *int
+	SlotList  []int `json:"slot_list"`
+	SlotNames Slots `json:"slot_names"`
+}
+
+// slots returns the slots of each pool, named or numbered.
+func (hold holdLine) slots() Slots {
+	if hold.SlotNames != nil {
+		return hold.SlotNames
 	}
+	if hold.Names == nil {
+		hold.Names = []string{hold.Name}
+	}
+	if hold.SlotList == nil && hold.Slot != nil {
+		hold.SlotList = []int{*hold.Slot}
+	}
+	slots := Slots{}
+	for i, number := range hold.SlotList {
+		pool := hold.Names[i*len(hold.Names)/len(hold.SlotList)]
+		slots[pool] = append(slots[pool], fmt.Sprint(number))
+	}
+	return slots
+}
+
+// readHold returns the lock's line, and whether the lock is still open and held.
+func readHold(lock *os.File) (hold holdLine, held bool) {
 	conn, err := lock.SyscallConn()
 	if err != nil {
-		return 0, false
+		return hold, false
 	}
 	// One pread returns the whole line. ReadAt would read again, and could mix two callers' lines.
 	line := make([]byte, 4096)
 	var size int
 	if conn.Control(func(fd uintptr) { size, err = syscall.Pread(int(fd), line, 0) }) != nil || err != nil {
-		return 0, false
+		return hold, false
 	}
 	err = json.Unmarshal(line[:size], &hold)
-	return hold.Token, err == nil && hold.State == "held"
+	return hold, err == nil && hold.State == "held"
 }
 
 func main() {
@@ -153,8 +182,8 @@ func main() {
 		mount = "/mnt/lokt"
 	}
 	path := mount + "/locks/" + os.Args[1] + "@ttl=none,timeout=1m"
-	err := WithLock(context.Background(), path, func(ctx context.Context, token uint64) error {
-		fmt.Println("working with token", token)
+	err := WithLock(context.Background(), path, func(ctx context.Context, token uint64, slots Slots) error {
+		fmt.Println("working with token", token, "and slots", slots)
 		select {
 		case <-time.After(time.Second):
 			return nil

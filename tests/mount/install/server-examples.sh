@@ -3,7 +3,7 @@
 # Puts examples/server.go, server.py and server.js through rivals, cancels, signals and a break, on one host and on a cluster.
 #
 # A driver in server-drivers/ reads a command from each line, and echoes any other line:
-#	lock     starts a wait. Prints "got TOKEN", "stopping" if the work is told to stop, and "done", "cancelled" or "failed WHY"
+#	lock     starts a wait. Prints "got TOKEN SLOTS", "stopping" if the work is told to stop, and "done", "cancelled" or "failed WHY"
 #	cancel   cancels all waits
 #	finish   lets the work end
 #	race     cancels 100 waits at about the time of their grant, and prints "raced"
@@ -54,7 +54,7 @@ rivals() {
 	done
 	shows '.waiters != []'
 	tell lock got
-	shows ".holder.token == $(cut -c 5- out) and (.waiters | length) == 3"
+	shows ".holder.token == $(cut -d ' ' -f 2 out) and (.waiters | length) == 3"
 	tell finish "done"
 	tell race raced
 	touch enough
@@ -172,6 +172,19 @@ play() {
 	wait "$server" 2>/dev/null || :
 }
 
+# slots_are SPEC JSON: in each language, the work under this lock gets these slots.
+slots_are() {
+	name=$1
+	for language in go py js; do
+		serve
+		tell lock got
+		same "$language: the slots of $name" "$2" "$(cut -d ' ' -f 3 out)"
+		tell finish "done"
+		kill -KILL "$server"
+		wait "$server" 2>/dev/null || :
+	done
+}
+
 # stories HOME: the servers use the mount HOME, and their rivals $M.
 stories() {
 	home=$1
@@ -187,6 +200,15 @@ stories() {
 export LOKT_MOUNT=$M
 lokt_start
 stories "$M"
+touch "$M"/declared/{{board,db}@slots=named,board.usb{0,1},db.{a,b}}
+slots_are plain '{}'
+slots_are gpu@slots=4 '{"gpu":["0"]}'
+hold holder gpu@slots=4
+slots_are gpu+fan@slots=4 '{"fan":["0"],"gpu":["1"]}'
+slots_are gpu+fan@slots=4,take=2 '{"fan":["0","1"],"gpu":["1","2"]}'
+let_go "$holder"
+slots_are board.usb1 '{"board":["usb1"]}'
+slots_are board+db+plain@take=2 '{"board":["usb0","usb1"],"db":["a","b"]}'
 language=js play js_at_limit
 language=py play py_forks_at_grant
 language=py play py_many_cancels

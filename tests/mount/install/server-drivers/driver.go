@@ -4,6 +4,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -13,8 +14,9 @@ import (
 )
 
 func serve(ctx context.Context, finish <-chan struct{}) {
-	err := WithLock(ctx, os.Args[1], func(ctx context.Context, token uint64) error {
-		fmt.Println("got", token)
+	err := WithLock(ctx, os.Args[1], func(ctx context.Context, token uint64, slots Slots) error {
+		text, _ := json.Marshal(slots)
+		fmt.Println("got", token, string(text))
 		select {
 		case <-finish:
 		case <-ctx.Done():
@@ -36,7 +38,7 @@ func serve(ctx context.Context, finish <-chan struct{}) {
 func race() {
 	for turn := 0; turn < 100; turn++ {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Duration(turn*turn)*time.Microsecond)
-		err := WithLock(ctx, os.Args[1], func(context.Context, uint64) error { return nil })
+		err := WithLock(ctx, os.Args[1], func(context.Context, uint64, Slots) error { return nil })
 		cancel()
 		if err != nil && !errors.Is(err, context.DeadlineExceeded) {
 			panic(err)

@@ -8,8 +8,8 @@ require('node:events').setMaxListeners(0, cancel.signal); // all waits share it
 let finish;
 const finished = new Promise((resolve) => (finish = resolve));
 
-function work(token, lost) {
-	console.log(`got ${token}`);
+function work(token, lost, slots) {
+	console.log(`got ${token} ${JSON.stringify(slots)}`);
 	lost.onabort = () => console.log('stopping');
 	return finished;
 }

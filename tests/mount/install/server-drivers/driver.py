@@ -1,6 +1,7 @@
 """Drives examples/server.py. ../server-examples.sh describes the commands and the output."""
 import asyncio
 import ctypes
+import json
 import os
 import signal
 import sys
@@ -27,9 +28,9 @@ def block_threads():
 
 
 async def serve(path, finish):
-    async def work(token):
+    async def work(token, slots):
         fork_worker()
-        print("got", token)
+        print("got", token, json.dumps(slots, separators=(",", ":")))
         try:
             await finish.wait()
         except asyncio.CancelledError:
@@ -47,7 +48,7 @@ async def serve(path, finish):
 
 async def race(path):
     for turn in range(100):
-        task = asyncio.create_task(with_lock(path, lambda _: asyncio.sleep(0)))
+        task = asyncio.create_task(with_lock(path, lambda *_: asyncio.sleep(0)))
         asyncio.get_running_loop().call_later(turn % 25 / 2000, task.cancel)
         await asyncio.wait([task])
         assert task.cancelled() or task.result() is None
