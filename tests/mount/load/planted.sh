@@ -26,6 +26,8 @@ caught swap 'a waiter was overtaken' --crew-only 1 &
 caught shared "a waiter was overtaken|$holds" --crew-only 1.5
 caught cut "a TTL was cut short|$holds" --crew-only 2 &
 caught release 'a process still waits|nobody was granted|refused, though' --crew-only 1
+caught thing 'two holds have the thing' --crew-only 1 --named &
+caught service 'a slot was granted while it was out' --crew-only 2 --named
 # What a restart shows.
 caught unlogged "" --kills 15 --without "upgrade server" &
 caught order 'a waiter was overtaken' --kills 25

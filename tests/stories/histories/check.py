@@ -14,7 +14,7 @@ import bisect
 import itertools
 import sys
 
-from history import NEVER, History
+from history import NEVER, POOLS, History
 from sight import read_sight
 
 GONE = ("ENOTCONN", "ECONNABORTED", "ENOENT", "ENODEV")  # there is no mount
@@ -48,6 +48,8 @@ class Check:
         self.errors()
         self.expiries()
         self.overlaps()
+        self.things()
+        self.service()
         self.queues()
         self.refusals()
         self.neglect()
@@ -94,6 +96,50 @@ class Check:
             hold.until = hold.surely_until()
             held.append(hold)
 
+    # ---- named slots ----
+
+    def things(self):
+        """A hold gets the slots that it asked for, and has each of them alone."""
+        pooled = [a for a in self.granted if a.pools]
+        for hold in pooled:
+            if hold.given is not None or any(call.state == "held" for call in hold.looks):
+                self.wishes(hold)
+        for thing in sorted({thing for hold in pooled for thing in hold.things}):
+            holds = [a for a in pooled if thing in a.things and a.surely_until() > a.ended]
+            try:
+                self.overlaps_of(sorted(holds, key=lambda a: a.ended), lambda a: a.ended)
+                self.overlaps_of([a for a in self.ordered if thing in a.things], lambda a: a.high)
+            except Violation as violation:
+                raise Violation(f"two holds have the thing {thing}", *violation.opens) from None
+
+    def wishes(self, hold):
+        given = hold.given or {}
+        for pool in hold.pools | set(given):
+            named = {name[len(pool) + 1:] for name in hold.asked if name.startswith(pool + ".")}
+            slots = set(given.get(pool, ()))
+            had = {name for name in hold.things if name.startswith(pool + ".")}
+            if pool not in hold.pools or not named <= slots <= set(POOLS[pool]) or \
+                    not len(slots) == len(had) == max(hold.take, len(named)):
+                raise Violation("a hold got other slots than it asked for", hold)
+
+    def service(self):
+        """No slot is granted while it is frozen or retired."""
+        for hold in self.granted:
+            for thing in hold.things:
+                outs = self.history.outs.get(thing, [])
+                at = bisect.bisect(outs, [hold.low])
+                if at and outs[at - 1][1] > hold.high:
+                    raise Violation(f"a slot was granted while it was out: {thing}", hold)
+
+    def tell_things(self):
+        """Says how much the rules for named slots had to judge."""
+        holds = [a for a in self.granted if a.given]
+        if holds or self.history.outs:
+            print(f"things:  {len(holds)} grants of named slots without an overlap, "
+                  f"{sum(a.lease for a in holds)} of them leases, "
+                  f"{sum(len(a.things) > 1 for a in holds)} of several things; "
+                  f"{sum(map(len, self.history.outs.values()))} freezes and retirements")
+
     # ---- TTLs ----
 
     def lost(self, hold, call):
@@ -109,6 +155,8 @@ class Check:
 
     def expiries(self):
         for hold in self.granted:
+            if hold.lease:  # its file may be gone when it is read
+                continue
             for call in hold.renewals:
                 if call.result == "ESTALE":
                     self.lost(hold, call)
@@ -142,6 +190,8 @@ class Check:
     def error(self, attempt):
         result = attempt.result
         if result in ("OK", None) or (result == "EAGAIN" and attempt.tries):
+            return
+        if result == "EBUSY" and attempt.pools and (attempt.tries or not attempt.outwaits):
             return
         if result == "ETIMEDOUT" and attempt.timeout is not None:
             if attempt.ended < attempt.patience():
@@ -193,7 +243,7 @@ class Check:
         """Who tried and was refused found somebody there."""
         for attempt in self.history.opens:
             attempt.presence = self.presence(attempt)
-        refused = {a: False for a in self.history.opens if a.result == "EAGAIN"}
+        refused = {a: False for a in self.history.opens if a.result == "EAGAIN" and a.names}
         for attempts in self.names.values():
             there = []
             for at, attempt in enumerate(attempts):
@@ -217,7 +267,7 @@ class Check:
                 raise Violation("a process still waits, though everybody let go",
                                 *filter(None, [life.latest]))
         for attempt in self.history.opens:
-            if attempt.waits_until() - attempt.begun > self.patience:
+            if attempt.names and attempt.waits_until() - attempt.begun > self.patience:
                 self.neglected(attempt)
 
     def neglected(self, waiter):
@@ -253,6 +303,8 @@ def tell(violation, history):
         if a.granted():
             print(f"    token {a.token}, granted between {ms(a.low)} and {ms(a.high)}, surely held "
                   f"until {ms(a.surely_until())}")
+        if a.things and a.granted():
+            print(f"    it has {', '.join(sorted(a.things))}")
         for grip in a.grips:
             print(f"    process {grip.life.pid} surely had it from {ms(grip.since)} to "
                   f"{ms(grip.surely_until())}, and perhaps to {ms(grip.perhaps_until())}")
@@ -286,6 +338,7 @@ def main(arguments=None):
     print(f"one order explains it all: {len(history.lives)} processes, {len(history.opens)} opens, "
           f"{len(check.granted)} grants in {took:.0f} s; judged: {check.judged['waits']} pairs in "
           f"queues, {check.judged['expiries']} ends by TTL, {check.judged['refusals']} refusals")
+    check.tell_things()
     return 0
 
 

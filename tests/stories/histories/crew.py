@@ -29,16 +29,20 @@ class Crew:
         self.members.add(pid)
         return pid
 
-    def observe(self, path):
-        """A process that writes down what status.json shows, with the times around it."""
+    def fork(self, work, *arguments):
+        """A process beside the crew, which works until it is dismissed."""
         pid = os.fork()
         if pid == 0:
             try:
                 ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
-                self.observer(path)
+                work(*arguments)
             finally:
                 os._exit(70)
         self.others.add(pid)
+
+    def observe(self, path):
+        """A process that writes down what status.json shows, with the times around it."""
+        self.fork(self.observer, path)
 
     def observer(self, path):
         with open(path, "wb", buffering=0) as out:
@@ -56,7 +60,7 @@ class Crew:
                 time.sleep(0.004)
 
     def dismiss(self):
-        """The observers have seen enough."""
+        """The observers have seen enough, and the keeper is done."""
         for pid in self.others:
             os.kill(pid, signal.SIGKILL)
 

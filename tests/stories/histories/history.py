@@ -5,7 +5,10 @@ call, one of its end after it: what the call did happened at some moment between
 records.
 """
 
+import json
+
 NEVER = 1 << 62
+POOLS = {"b": "abcd", "d": "abc"}  # with named slots, and those slots
 
 
 def duration(text):
@@ -66,7 +69,15 @@ class Open:
         self.life, self.key, self.begun, self.spec = life, key, begun, spec
         names, _, options = spec.partition("@")
         options = dict(o.partition("=")[::2] for o in options.split(",") if o)
-        self.names = names.split("+")
+        self.asked = names.split("+")
+        self.pools = {name.partition(".")[0] for name in self.asked} & set(POOLS)
+        self.names = [] if self.pools else self.asked  # those with one plain queue
+        self.things = set(self.asked) - self.pools if self.pools else set()  # what its grant has alone
+        self.given = None  # the slots of each pool, once it has read them
+        self.take = int(options.get("take", 1))
+        self.lease = "lease" in words
+        self.unleased = None  # the call that released the lease
+        self.outwaits = options.get("frozen") == "wait"
         self.shared = "shared" in options
         self.slots = int(options.get("slots", 1))
         self.ttl = duration(options.get("ttl"))
@@ -103,6 +114,8 @@ class Open:
 
     def gripped_until(self):
         """Until when somebody surely had a descriptor for which it is held."""
+        if self.lease:
+            return self.grips[0].close
         grips = self.grips[:1] if self.bound else self.grips
         return max((grip.surely_until() for grip in grips), default=0)
 
@@ -137,6 +150,7 @@ class History:
         self.downs = []  # [from, until]: there was no mount
         self.follows = set()  # (open, open) that were seen in this order in a queue
         self.outages = []  # [from, until]: there was no server that surely answered
+        self.outs = {}  # [from, until] for each slot: it was surely frozen or retired
         self.hammered = []  # (when, what a hammer was told)
         self.unknown_dead = 0  # the last death of a process that may not have listed its holds
         self.start = self.finish = None
@@ -209,6 +223,24 @@ class History:
         look.ended, look.result, look.state = time, words[1], words[3]
         if words[2] != "-":
             hold.token = int(words[2])
+
+    def read_given(self, _time, _pid, words):
+        hold = self.holds[words[0]]
+        hold.given = json.loads(words[1])
+        hold.things |= {f"{pool}.{slot}" for pool, slots in hold.given.items() for slot in slots}
+
+    def read_unleased(self, time, pid, words):
+        self.life(pid, time)
+        hold = self.holds[words[0]]
+        hold.unleased = Call(pid, hold.grips[0].close)
+        hold.unleased.ended, hold.unleased.result = time, words[1]
+
+    def read_out(self, time, _pid, words):
+        self.outs.setdefault(words[0], []).append([time, NEVER])
+
+    def read_back(self, time, _pid, words):
+        for out in self.outs.get(words[0], [])[-1:]:
+            out[1] = min(out[1], time)
 
     def read_renew(self, time, pid, words):
         self.life(pid, time)

@@ -10,6 +10,8 @@
  *
  * In a cluster any hold can be lost at any time. There a life reads its holds often, and gives each wait a label of its own.
  * A probe never waits. It keeps a host busy while the queues stand still, and tries the locks that others keep.
+ *
+ * If LOKT_NAMED is set, two requests of three are for the pools that keeper.py has declared, and some of those are leases.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -41,7 +43,7 @@ struct grip {
 
 static struct {
 	const char *mount, *finish;
-	bool cluster;
+	bool cluster, named;
 	uint64_t dice;
 	int opens;
 	struct grip grips[GRIPS];
@@ -79,6 +81,18 @@ static _Noreturn void end(bool by_signal)
 	_exit(0);
 }
 
+/* Begins a spec for the pools `b` and `d`, or the plain lock `m`. Returns its length. */
+static int named_choose(char spec[SPEC_TEXT], const char *wait)
+{
+	static const char *const wishes[] = {"b@", "b@", "b@", "d@", "b.a@", "b.a@", "b.d@",
+		"b@take=2,", "b@take=2,", "b+b.b@take=2,", "b+d@", "b+d@take=2,", "b+d+m@",
+		"b.c+d.a@", "d.b+m@"};
+	const bool outwaits = strcmp(wait, "try") != 0 && chance(2);
+
+	return snprintf(
+		spec, SPEC_TEXT, "%s%s%s", ONE_OF(wishes), wait, outwaits ? ",frozen=wait" : "");
+}
+
 /* What to ask for. `patient`: it may wait for ever. */
 static int spec_choose(char spec[SPEC_TEXT], bool patient)
 {
@@ -92,9 +106,13 @@ static int spec_choose(char spec[SPEC_TEXT], bool patient)
 	const char *name = ONE_OF(names);
 	const int ttl = ONE_OF(ttls);
 	const char *mode = name[0] == 's' ? ",slots=3" : ONE_OF(shared);
-	int len = snprintf(spec, SPEC_TEXT, "%s@%s%s%s", name, patient ? ONE_OF(waits) : "try",
-		mode, ONE_OF(binds));
+	const char *wait = patient ? ONE_OF(waits) : "try";
+	int len;
 
+	if (life.named && chance(3))
+		len = named_choose(spec, wait);
+	else
+		len = snprintf(spec, SPEC_TEXT, "%s@%s%s%s", name, wait, mode, ONE_OF(binds));
 	if (life.cluster)
 		len += snprintf(spec + len, SPEC_TEXT - len, ",owner=%d", life.opens + 1);
 	if (ttl)
@@ -102,16 +120,19 @@ static int spec_choose(char spec[SPEC_TEXT], bool patient)
 	return ttl;
 }
 
-/* Reads what the hold is: writes down its token and state. */
+/* Reads what the hold is: writes down its token, its state and its named slots. */
 static void grip_read(const struct grip *grip)
 {
-	char line[1024] = "", *token, *state;
+	char line[1024] = "", *token, *state, *slots;
 	ssize_t len;
 
 	diary("read %s", grip->id);
 	len = pread(grip->fd, line, sizeof(line) - 1, 0);
 	token = strstr(line, "\"token\":");
 	state = strstr(line, "\"state\":\"");
+	slots = strstr(line, "\"slot_names\":");
+	if (slots)
+		diary("given %s %.*s", grip->id, (int)strcspn(slots + 13, "}") + 1, slots + 13);
 	diary("seen %s %s %.20s %.4s", grip->id, diary_result(len),
 		token ? strtok(token + 8, ",}") : "-", state ? state + 9 : "-");
 }
@@ -247,12 +268,45 @@ static void keep(void)
 	grip_close();
 }
 
+/* Takes a lease on named slots, and releases it or lets it expire. */
+static void lease(void)
+{
+	static const char *const waits[] = {"timeout=none", "timeout=300ms", "timeout=2s"};
+	static const int ttls[] = {100, 300, 1000};
+	char spec[SPEC_TEXT], label[32], path[4096];
+	struct grip grip = {0};
+	const int len = named_choose(spec, ONE_OF(waits));
+
+	snprintf(grip.id, sizeof(grip.id), "%d:%d", getpid(), ++life.opens);
+	snprintf(label, sizeof(label), "owner=%d-%d", getpid(), life.opens);
+	snprintf(spec + len, SPEC_TEXT - len, ",ttl=%dms", ONE_OF(ttls));
+	snprintf(path, sizeof(path), "%s/leases/%s,%s", life.mount, spec, label);
+	diary("open %s %s lease", grip.id, spec);
+	grip.fd = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+	diary("opened %s %s", grip.id, diary_result(grip.fd));
+	if (grip.fd < 0)
+		return;
+	grip_read(&grip);
+	close(grip.fd);
+	rest(chance(life.cluster ? 100000 : 20000));
+	if (chance(8) == 0)
+		return;
+	snprintf(path, sizeof(path), "%s/leases/%.*s@%s", life.mount, (int)strcspn(spec, "@"), spec,
+		label);
+	diary("close %s", grip.id);
+	diary("unleased %s %s", grip.id, diary_result(unlink(path)));
+}
+
 /* One hold from its opening to some end of it. */
 static void turn(void)
 {
 	if (chance(life.cluster ? 10 : 40) == 0 || is_lull(life.mount)) {
 		keep();
 		lull_await_end(life.mount);
+		return;
+	}
+	if (life.named && chance(8) == 0) {
+		lease();
 		return;
 	}
 
@@ -334,6 +388,7 @@ int main(int argc, char **argv)
 	life.finish = argv[3];
 	life.dice = (strtoull(argv[4], NULL, 10) + 1) * 0x9e3779b97f4a7c15ULL | 1;
 	life.cluster = argc > 5 && strcmp(argv[5], "hammer") != 0;
+	life.named = getenv("LOKT_NAMED") != NULL;
 	diary("born 0 %s", basename(life.mount));
 	if (argc > 6)
 		hammer_by(argv[6]);

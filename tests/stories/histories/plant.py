@@ -39,6 +39,14 @@ FAULTS = {
         " && !file_passes(claim)) ||\n",
         " && !file_passes(claim) &&\n"
         "\t\t\t!(claim->mode == MODE_SHARED && planted(\"shared\", 1))) ||\n"),
+    "thing": (  # a named slot that is held counts as free
+        "named_queue.c",
+        "\tif (slot->holding || (slot->dying",
+        "\tif ((slot->holding && !planted(\"thing\", 1)) || (slot->dying"),
+    "service": (  # a frozen slot stays in service
+        "named.c",
+        "\t\treturn SERVICE_FROZEN;\n",
+        "\t\treturn planted(\"service\", 1) ? SERVICE_IN : SERVICE_FROZEN;\n"),
     "token": (  # the number of the grant before
         "queue.c",
         "claim->token = engine->next_token++;",

@@ -13,6 +13,14 @@ from history import History
 from sight import Sight
 
 RIGHT = {
+    "two slots of a pool, and a job that keeps a frozen one": """
+        1 11 hold 11:1 b@ 1
+        1 11 given 11:1 {"b":["a"]}
+        2 9 out b.a
+        3 12 hold 12:1 b@take=2 2
+        3 12 given 12:1 {"b":["b","c"]}
+        4 11 close 11:1
+        5 12 close 12:1""",
     "one after the other": """
         1 11 hold 11:1 x@ttl=100ms 1
         5 12 open 12:1 x@
@@ -113,6 +121,28 @@ RIGHT = {
 }
 
 WRONG = {
+    "any slot, and that one by name": ("two holds have the thing b.a", """
+        1 11 hold 11:1 b@ 1
+        1 11 given 11:1 {"b":["a"]}
+        2 12 hold 12:1 b.a@ 2
+        2 12 given 12:1 {"b":["a"]}
+        4 11 close 11:1"""),
+    "the slot of a lease whose process has ended": ("two holds have the thing b.a", """
+        1 11 open 11:1 b@ttl=100ms lease
+        2 11 opened 11:1 OK
+        2 11 given 11:1 {"b":["a"]}
+        3 11 end
+        50 12 hold 12:1 b@ 2
+        50 12 given 12:1 {"b":["a"]}
+        51 12 close 12:1"""),
+    "one slot for two": ("a hold got other slots", """
+        1 11 hold 11:1 b@take=2 1
+        1 11 given 11:1 {"b":["a"]}"""),
+    "a frozen slot": ("a slot was granted while it was out", """
+        1 9 out b.a
+        2 11 hold 11:1 b@ 1
+        2 11 given 11:1 {"b":["a"]}
+        3 9 back b.a"""),
     "double grant": ("a double grant", """
         1 11 hold 11:1 x@ 1
         2 12 hold 12:1 x@ 2

@@ -45,6 +45,7 @@ def arguments() -> argparse.Namespace:
     job.add_argument("--judge", type=Path, metavar="DIR", help="judge a history that was kept")
     parser.add_argument("--only", nargs="+", choices=faults.DECK, default=list(faults.DECK), metavar="FAULT",
                         help="only these faults: %(choices)s")
+    parser.add_argument("--named", action="store_true", help="also use pools with named slots, and freeze and retire those")
     parser.add_argument("--ttl", type=count, default=2, metavar="SECONDS", help="the hosts' session_ttl (2)")
     parser.add_argument("--seed", type=int, default=random.getrandbits(32), help="decides the faults, but not their timing")
     parser.add_argument("--patience", type=count, default=60, metavar="SECONDS", help="for the last waiters (60)")
@@ -58,6 +59,8 @@ def arguments() -> argparse.Namespace:
     args.old = args.old and os.path.abspath(f"{args.old}/loktfs")
     if args.old and (args.failover or args.mosaic or args.judge):
         parser.error("cannot use --from: it goes with --faults only")
+    if args.named and (args.old or args.failover or args.mosaic):
+        parser.error("cannot use --named: it goes with --faults only, and not with --from")
     if args.old and not shutil.which(args.old):
         parser.error(f"cannot find {args.old}; give --from the build directory of an older release")
     args.dir, args.build = os.path.abspath(args.dir), os.path.abspath(args.build)
@@ -76,7 +79,7 @@ def arguments() -> argparse.Namespace:
 
 
 def storm(lab: Lab, args: argparse.Namespace) -> bool:
-    workload, begun = Workload(lab, args.seed, args.patience), time.monotonic()
+    workload, begun = Workload(lab, args.seed, args.patience, args.named), time.monotonic()
     dice, done = random.Random(args.seed), Counter[str]()
     try:
         if args.old:

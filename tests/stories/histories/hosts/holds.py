@@ -20,6 +20,7 @@ class HoldsCheck(Check):
         self.tokens()
         self.bounds()
         self.overlaps()
+        self.things()
         self.errors()
         self.expiries()
         self.revivals()
@@ -46,7 +47,7 @@ class HoldsCheck(Check):
         for hold in self.granted:
             told = [call.ended for call in hold.looks + hold.renewals if call.state == "lost" or call.result == "ESTALE"]
             self.judged["sessions"] += bool(told) and hold.ttl is None and not hold.bound
-            if told and hold.surely_until() > min(told):
+            if told and not hold.lease and hold.surely_until() > min(told):
                 raise Violation("a lost hold came back", hold)
 
     def excused(self, claim: Claim, call: Call | Claim, waits: bool) -> bool:
@@ -71,6 +72,8 @@ class HoldsCheck(Check):
             raise Violation(what, hold)
 
     def error(self, attempt: Claim) -> None:
+        if attempt.lease and attempt.result == "EIO" and attempt.ended - attempt.begun >= attempt.ttl:
+            return  # it may have expired before its answer
         hurried = attempt.result == "ETIMEDOUT" and attempt.timeout and attempt.host.leaps.meet(attempt.first.begun, attempt.ended)
         if not hurried and not self.excused(attempt, attempt, waits=not attempt.tries):
             super().error(attempt)

@@ -98,9 +98,13 @@ class Logs:
         for claim in history.opens:
             if claim.token is not None:
                 grant = self.grants.get(claim.token, {})
-                if (grant.get("host"), grant.get("names", [grant.get("name")])) != (claim.host_name, claim.names):
+                logged, known = set(grant.get("names", [grant.get("name")])), {*claim.asked, *claim.pools, *claim.things}
+                if claim.pools and not claim.given:  # it has not learnt its slots
+                    logged &= known
+                if (grant.get("host"), logged) != (claim.host_name, known):
                     raise Violation("a grant is not in the log", claim)
-                sessions[claim.token // 10**12, grant["host_id"]].append(claim)
+                if not claim.lease:
+                    sessions[claim.token // 10**12, grant["host_id"]].append(claim)
         for claims in sessions.values():
             for claim in claims:
                 at = bisect.bisect(claims, history.perhaps_until(claim), key=lambda each: int(each.begun))

@@ -83,6 +83,8 @@ class Claim(Open):
 
     def surely_until(self) -> int:
         """A hold lasts as long as its host says so, or keeps its session. A lock on a file may be broken at any time."""
+        if self.lease:  # its TTL runs on the cluster's clock, so only its release proves that it has lasted
+            return int(self.unleased.begun) if self.unleased and self.unleased.result == "OK" else 0
         proven = [call.begun for call in self.renewals + self.writes if call.result == "OK"]
         proven += [call.begun for call in self.looks + self.writes if call.state == "held"]
         if not self.on_file:
@@ -107,7 +109,7 @@ class HostsHistory(History):
         self.hosts[host].look(begun, ended, state, session)
         for queue in queues:
             claims = [self.holds[key] for key in queue if key in self.holds]
-            claims = [claim for claim in claims if claim.begun < ended and claim.life.disturbed(claim.begun) > ended]
+            claims = [claim for claim in claims if claim.names and claim.begun < ended and claim.life.disturbed(claim.begun) > ended]
             for claim in claims:
                 claim.seen = min(claim.seen, ended)
             self.follows.update(zip(claims, claims[1:]))
@@ -123,6 +125,12 @@ class HostsHistory(History):
 
     def read_size(self, _time: int, _pid: int, words: list[str]) -> None:
         self.holds[words[0]].size = int(words[1])
+
+    def read_unleased(self, time: int, pid: int, words: list[str]) -> None:
+        super().read_unleased(time, pid, words)
+        claim = self.holds[words[0]]
+        if self.undone(claim.begun, time):  # a restore brings back a lease that has expired meanwhile
+            claim.unleased = None
 
     def read_write(self, time: int, pid: int, words: list[str]) -> None:
         self.life(pid, time)

@@ -111,4 +111,5 @@ def judge(directory: Path) -> bool:
           f"logs:    one chain of {len(logs.parents)} lines, with {logs.sessions} sessions and {len(history.restores)} restores, "
           f"{history.bumps} of them bumped; "
           f"each host has at least {100 * min(map(len, logs.copies.values())) // len(logs.parents)} % of them")
+    holds.tell_things()
     return True

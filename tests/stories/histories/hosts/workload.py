@@ -8,6 +8,7 @@ import time
 from collections import Counter
 from pathlib import Path
 
+import keeper
 from crew import Crew
 from storm import Storm
 
@@ -47,10 +48,12 @@ def lulls_vary(lab: Lab, storm: Storm, seconds: float) -> None:
             lull.touch()
 
 
-def work(lab: Lab, seed: int, patience: float) -> None:
+def work(lab: Lab, seed: int, patience: float, named: bool) -> None:
     """Runs the crew, and kills and stops its processes, until the file `finish` appears."""
     crew = HostsCrew(lab)
     storm = Storm(seed, None, crew, lab.diary)
+    if named:
+        crew.fork(keeper.keep, [host.path for host in lab.hosts.values()], lab.diary, crew.finish, seed)
     storm.populate(crew.posts.total())
     while not os.path.exists(crew.finish):
         storm.deed({"kill life": 1, "stop life": 1})
@@ -60,6 +63,7 @@ def work(lab: Lab, seed: int, patience: float) -> None:
         Path(f"{lab.hosts[name].path}.lull").unlink(missing_ok=True)
     storm.end()
     crew.drain(patience)
+    crew.dismiss()
 
 
 def observe(host: Host, path: str) -> None:
@@ -80,10 +84,13 @@ def observe(host: Host, path: str) -> None:
 
 
 class Workload:
-    def __init__(self, lab: Lab, seed: int, patience: float) -> None:
+    def __init__(self, lab: Lab, seed: int, patience: float, named: bool = False) -> None:
+        if named:
+            keeper.declare(lab.hosts["h1"].path)
+            lab.grant()
         fork = multiprocessing.get_context("fork")
         self.lab = lab
-        self.crew = fork.Process(target=work, args=(lab, seed, patience))
+        self.crew = fork.Process(target=work, args=(lab, seed, patience, named))
         self.observers = [fork.Process(target=observe, args=(host, f"{lab.directory}/seen")) for host in lab.hosts.values()]
         for process in *self.observers, self.crew:
             process.start()
