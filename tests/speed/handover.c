@@ -4,6 +4,8 @@
  * N + 1 processes share one lock and each takes it, holds it for a while and releases it, for ever. So
  * with a queue that is fair there are always N waiting. The hold is spent computing, as holders do, and
  * is long enough for the previous holder to be back in the queue.
+ *
+ * If the lock is a pool, the parent keeps all of its slots but one, and the others pass that one on.
  */
 #include "crew.h"
 #include "locker.h"
@@ -14,7 +16,7 @@
 
 static const uint64_t hold_ns = 200 * 1000, park_ns = 20ull * 1000 * 1000 * 1000;
 
-enum { SAMPLES_MAX = 1 << 17 };
+enum { SAMPLES_MAX = 1 << 17, SLOTS_MAX = 64 };
 
 /* What the holders pass on. Only the holder touches it, so nothing here needs to be atomic but what
    the parent reads; it is nevertheless, for a lock that does not exclude. */
@@ -26,11 +28,11 @@ struct baton {
 };
 
 struct plan {
-	const char *kind, *where; /* as in locker_create */
+	const char *kind, *where, *name; /* as in locker_create */
+	int slots;
+	struct locker *lockers[SLOTS_MAX]; /* the parent's */
 	struct baton *baton;
 };
-
-static const char name[] = "bench-baton";
 
 /* The critical section: how long the way here took, then the hold. */
 static void baton_pass(struct baton *baton, uint64_t taken)
@@ -51,7 +53,7 @@ static void baton_pass(struct baton *baton, uint64_t taken)
 static bool relay(struct crew_board *board, int id, void *arg)
 {
 	const struct plan *plan = arg;
-	struct locker *locker = locker_create(plan->kind, plan->where, name);
+	struct locker *locker = locker_create(plan->kind, plan->where, plan->name);
 	int err = 0;
 
 	if (locker == NULL)
@@ -96,11 +98,16 @@ static bool baton_report(struct baton *baton)
 }
 
 /* Holds the lock until everyone waits, then measures for a while; false if that failed. */
-static bool relay_run(struct crew *crew, const struct plan *plan, double seconds, double warmup)
+static bool relay_run(struct crew *crew, struct plan *plan, double seconds, double warmup)
 {
-	struct locker *locker = locker_create(plan->kind, plan->where, name);
-	int err = locker == NULL ? errno : locker_acquire(locker);
+	struct locker *locker = NULL;
+	int err = 0;
 
+	/* All but the last of these stay held until the program exits. */
+	for (int i = 0; i < plan->slots && err == 0; i++) {
+		locker = plan->lockers[i] = locker_create(plan->kind, plan->where, plan->name);
+		err = locker == NULL ? errno : locker_acquire(locker);
+	}
 	if (err != 0)
 		return crew_fail(crew->board, plan->where, err);
 	if (crew_go(crew) && !crew_await_sleep(crew, park_ns))
@@ -122,22 +129,28 @@ static bool relay_run(struct crew *crew, const struct plan *plan, double seconds
 static int usage(void)
 {
 	fprintf(stderr,
-		"usage: handover KIND WHERE WAITERS SECONDS WARMUP\n"
+		"usage: handover KIND WHERE WAITERS SECONDS WARMUP [POOL SLOTS]\n"
 		"Prints median and 99th percentile in microseconds, and the number of samples.\n");
 	return EXIT_FAILURE;
 }
 
 int main(int argc, char **argv)
 {
-	struct plan plan;
+	static struct plan plan = {.name = "bench-baton", .slots = 1};
 	struct crew crew;
 	int waiters;
 
-	if (argc != 6)
+	if (argc != 6 && argc != 8)
 		return usage();
 	waiters = atoi(argv[3]);
-	plan = (struct plan){argv[1], argv[2], shared_create(sizeof(struct baton))};
-	if (waiters < 1)
+	plan.kind = argv[1];
+	plan.where = argv[2];
+	plan.baton = shared_create(sizeof(struct baton));
+	if (argc == 8) {
+		plan.name = argv[6];
+		plan.slots = atoi(argv[7]);
+	}
+	if (waiters < 1 || plan.slots < 1 || plan.slots > SLOTS_MAX)
 		return usage();
 	if (plan.baton == NULL || !crew_start(&crew, waiters + 1, relay, &plan)) {
 		perror("cannot start the processes");

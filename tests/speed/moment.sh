@@ -26,6 +26,7 @@ tables)
 	rows 7 '^\| [0-9]+ \| (own|one|) \|( [0-9,]+ \|){6}'
 	rows 4 '^\| [0-9,]+ \|( [0-9]+ / [0-9]+ \|){5}'
 	rows 2 '^\| `(flock FILE|lokt guard x --) true` \| [0-9]+ \|'
+	rows 1 '^- a hand-over of a named slot.*: [0-9.]+ '
 	rows 1 '^- at least 0.80 of the logged floor.*: [0-9.]+ '
 	;;
 before)

@@ -1,5 +1,5 @@
 # The table of tests/bench, from lines "ROW SYSTEM ROUND VALUE MORE". ROW is cycles-N-own or cycles-N-one (cycles a
-# second, and the longest time without a grant in microseconds), or handover-N (microseconds, median and p99).
+# second, and the longest time without a grant in microseconds), or handover-N or pool (microseconds, median and p99).
 # -v systems="lokt floor …": the columns.
 # POSIX awk, so no asort and no arrays of arrays.
 
@@ -21,6 +21,7 @@ END {
 	table("cycles")
 	gaps()
 	table("handover")
+	pools()
 	if (index(systems, "lokt"))
 		goals()
 }
@@ -128,6 +129,14 @@ function table(kind, i, j, line, part, begun) {
 	}
 }
 
+function pools() {
+	if (!("pool" in seen))
+		return
+	print "\nHand-over of one of eight slots to the next of 64 waiters, microseconds (median / p99):\n"
+	print "| named | numbered | named : numbered |\n|---:|---:|---:|"
+	print "| " cell("pool", "named") " | " cell("pool", "numbered") " | " decimals(ratio("pool", "named", "pool", "numbered")) " |"
+}
+
 # The longest time in which a system granted nothing, of all rows and rounds: a median would hide it.
 function gaps(i, head, rule, line) {
 	for (i = 1; i <= columns; i++)
@@ -187,4 +196,6 @@ function goals(i, note) {
 		note = sprintf(" (the floor itself: %.2f)", i)
 	i = ratio("handover-2048", "lokt", "handover-8", "lokt")
 	goal("a hand-over with 2,048 waiters takes at most 1.5 times one with 8", i, i <= 1.5, note)
+	i = ratio("pool", "named", "pool", "numbered")
+	goal("a hand-over of a named slot takes at most 1.25 times one of a numbered slot", i, i <= 1.25)
 }
