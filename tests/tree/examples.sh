@@ -10,16 +10,16 @@ lokt_start "$(for_others)"
 
 # ---- what they are: short, and each is tried below ----
 
-same "the examples" "agents.sh chat-alert.sh cluster.sh cron.sh deploy.sh devices.py gpus.py leader.py playground.sh readers.pl server.js server.py" \
+same "the examples" "agents.sh chat-alert.sh cluster.sh cron.sh deploy.sh leader.py playground.sh readers.pl server.js server.py" \
 	"$(find "$examples" -maxdepth 1 -type f -perm -100 -printf '%f\n' | sort | paste -sd ' ')"
-same "nothing else is there but server.go, the README, the alerts, the manifests and the units" 18 "$(find "$examples" -maxdepth 1 | sed 1d | wc -l)"
+same "nothing else is there but server.go, the README, the alerts, the manifests and the units" 16 "$(find "$examples" -maxdepth 1 | sed 1d | wc -l)"
 for file in "$examples"/*.{sh,py,pl,go,js}; do
 	check "the README names $file" grep -qF "| \`${file##*/}\` |" "$examples/README.md"
 	[ "${file##*/}" != cluster.sh ] || continue # it makes its own mounts: see mount/cluster/cluster-example.sh
 	[ "${file##*/}" != playground.sh ] || continue # likewise: see playground/nodes.sh
 	[ "${file##*/}" != chat-alert.sh ] || continue # lokt finds its mount: see mount/install/chat-hook.sh
 	[[ $file != */server.* ]] || continue # see mount/install/server-examples.sh
-	[ "${file##*/}" = devices.py ] || within "lines of $file" 1 29 "$(wc -l <"$file")"
+	within "lines of $file" 1 29 "$(wc -l <"$file")"
 	grep -qE 'LOKT_MOUNT(", "|:-|[}] // .)/mnt/lokt' "$file" || fail "$file: which mount?"
 	sed -n 2p "$file" | grep -qE '^(# |""")[A-Z]' || fail "$file does not say what it shows"
 done
@@ -122,41 +122,6 @@ let_go "$busy"
 wait $deploy
 same "a deploy whose freeze has ended" "1 web-2: not frozen" "$? $(sed 1d "$T/deploy.3")"
 
-# ---- gpus.py: four at a time, each with a GPU of its own ----
-
-program train <<'EOT'
-#!/bin/bash
-mkdir "$T/gpu.$CUDA_VISIBLE_DEVICES" || echo "two on GPU $CUDA_VISIBLE_DEVICES"
-until [ -e "$T/four" ]; do
-	cards=("$T"/gpu.*)
-	((${#cards[@]} < 4)) || : >"$T/four"
-	sleep 0.02
-done
-cards=("$T"/gpu.*)
-holders=$(jq '.holders | length' "$LOKT_MOUNT/status/gpus.json")
-((${#cards[@]} <= 4 && holders <= 4)) || echo "too many"
-sleep 0.05
-rmdir "$T/gpu.$CUDA_VISIBLE_DEVICES"
-exit 7
-EOT
-for ((i = 0; i < 12; i++)); do
-	"$examples/gpus.py" "$T/train" >>"$T/gpus" 2>&1 &
-	jobs[i]=$!
-done
-for pid in "${jobs[@]}"; do
-	wait "$pid"
-	same "the code of the job" 7 $?
-done
-same "what the jobs say" "" "$(cat "$T/gpus")"
-# Whoever kills the pool's own process does not free the GPU of a job that lives on.
-"$examples/gpus.py" bash -c 'echo $$ >"$T/survivor"; exec sleep 60' &
-killed=$!
-wait_until 10 test -s "$T/survivor" || fail "no job"
-die KILL $killed
-same "still taken" "held 0" "$(status gpus .state) $(status gpus .holder.slot)"
-kill "$(<"$T/survivor")"
-wait_until 10 state_is gpus free || fail "a place stays taken"
-
 # ---- readers.pl: nobody reads half a file ----
 
 seq 1 20000 | sed 's/.*/0/' >"$T/table"
@@ -252,85 +217,3 @@ done
 rm "$L/$(jq -r .name <<<"$out")@token=$(jq .token <<<"$out")"
 "$examples/agents.sh" ada keep src/main.c 2>/dev/null
 same "ada learns that it was taken from her" 3 $?
-
-# ---- devices.py: no card has two jobs, while two users run 500 and the pool keeps changing ----
-
-install -D -t bin "$LOKT" "$examples/devices.py"
-PATH=$T/bin:/usr/bin:$PATH
-mkdir -m 777 cards
-install -m 666 /dev/null cards.ran
-program card-job <<'EOC'
-#!/bin/bash
-cd "$T/cards" || exit
-mkdir ${DEVICES//,/ } && sleep 0.05 && rmdir ${DEVICES//,/ } && echo "$DEVICES" >>../cards.ran
-EOC
-
-# submit UID JOBS: runs so many jobs of one or two cards, as that user if this is root.
-submit() {
-	local n become=()
-	! is_root || become=(as "$1")
-	for ((n = 0; n < $2; n++)); do
-		"${become[@]}" devices.py card $((1 + n % 2)) -- "$T/card-job" 2>>cards.said || fail "a job fails: $(tail -n 3 cards.said)"
-	done
-}
-
-# The cards a and b stay, so that each job fits.
-change_cards() {
-	local changes=('declare --everyone' 'declare --everyone' 'declare --remove' 'freeze --ttl 1h' unfreeze unfreeze)
-	RANDOM=1
-	until [ -e cards.end ]; do
-		# shellcheck disable=SC2086 # words
-		lokt ${changes[RANDOM % 6]} card.$((RANDOM % 6)) >/dev/null 2>&1
-		((RANDOM % 30)) || same "cards in use during a drain" "" "$(devices.py card drain -- ls cards 2>/dev/null || echo failed)"
-		sleep 0.1
-	done
-}
-
-# A job takes b if it was paused between its looks at a and at b.
-a_start_has_failed() {
-	jq -se 'any(.[].jobs[]; .last.exit == 1)' "$M"/jobs/card.{a,b} >/dev/null
-}
-
-for card in a b; do code 0 declare card.$card --everyone; done
-LOKT=devices.py code 64 card 0 -- true
-told "'0' is no count"
-LOKT=devices.py code 2 card 3 -- true
-told "has 2 in service"
-LOKT=devices.py code 7 card 2 --reason test -- sh -c 'echo "cards $DEVICES"; exit 7'
-told "cards a,b"
-code 0 freeze card.a 1h
-same "the card beside a broken one" b "$(devices.py card 1 -- printenv DEVICES)"
-code 0 unfreeze card.a
-same "an inherited descriptor" hello "$(devices.py card 1 -- cat <(echo hello))"
-LOKT=devices.py code 2 crad drain -- true
-told "it has no devices"
-LOKT=devices.py code 124 card drain --max-time 100ms -- sleep 1d
-
-# The first in line is paused together with its guard, and loses its place to a drain.
-hold busy card.a+card.b
-setsid devices.py card 1 -- touch paused.ran 2>/dev/null &
-paused=$!
-wait_until 10 pgrep -s $paused -x cat >/dev/null || fail "the job does not get its turn"
-kill -STOP -$paused
-code 0 unlock --force card
-hold drain card
-let_go "$busy"
-kill -CONT $paused
-wait_until 10 eval '[ -e paused.ran ] || a_start_has_failed' || fail "the job makes no attempt"
-kill -CONT -$paused
-refute "a job during the drain" test -e paused.ran
-let_go "$drain"
-all $paused
-check "that job after the drain" test -e paused.ran
-
-change_cards &
-changer=$! pids=()
-for who in $ada $bob $ada $bob $ada; do
-	submit "$who" 100 &
-	pids+=($!)
-done
-all "${pids[@]}"
-: >cards.end
-all $changer
-same "the jobs that had their cards alone" 500 "$(wc -l <cards.ran)"
-check "the new cards were used" grep -q '[0-5]' cards.ran

@@ -15,7 +15,7 @@ leases-survive limits manual others painters mosaic-hostile mosaic-scenes mosaic
 stall start-limits survive-aimed survive-ends survive-points survive top unprivileged upgrade-callers upgrade-user upgrade'
 
 # Python files that are older than this check.
-older_python='examples/gpus examples/leader tests/coverage fuzz/seeds helpers/call helpers/keep histories/check histories/crew
+older_python='examples/leader tests/coverage fuzz/seeds helpers/call helpers/keep histories/check histories/crew
 histories/history histories/mount histories/plant histories/process histories/run histories/sight histories/storm histories/wrong
 memory/revival memory/scarce speed/revival'
 

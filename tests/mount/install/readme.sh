@@ -114,7 +114,7 @@ tasks_follow() {
 		esac
 		count=$((count + 1))
 	done < <(sed -n '/^## Common tasks/,/^## Use/s/^| .* | `\(.*\)` |$/\1/p' "$readme")
-	same "the common tasks" 7 $count
+	same "the common tasks" 8 $count
 }
 
 tm new-session -d -s show -x 300 -y 50 cat || fail "no terminal"
