@@ -42,3 +42,10 @@ gets "$waiter" board usb2
 check "a release by the pool's name" rm "$M/leases/board@owner=ci-2"
 same "what is left" usb0 "$(leased board)"
 let_go "$waiter"
+
+# Of two leases with one label, a repeated step renews the one that has as many slots.
+cd "$M/leases" || fail "no leases"
+echo 10m >board.usb1+board.usb2@owner=ci-1 || fail "no lease of two"
+check "a repeated step for two" bash -c 'echo 30m >board@owner=ci-1,take=2,reenter'
+same "the TTLs after that" "[3600000,1800000]" "$(status board '[.holders[].ttl_ms] | tojson')"
+cd "$T" || fail "no folder"
