@@ -25,3 +25,10 @@ leaves_nothing board.usb2
 
 ask_as "$ada" named "$LEASE:$L/board.usb2" pause
 gets "$named" board usb2
+
+# With take, the pool would add the slot that has its own permissions.
+die KILL "$named"
+let_go "$own"
+wait_until 5 state_is board.usb2 free || fail "the slot stays held"
+ask_as "$ada" more "$LEASE:$L/board.usb2@take=2"
+refused "$more" EACCES
