@@ -61,8 +61,8 @@ lokt_sources = files(
   'commands/top/page.c', 'commands/top/recent.c', 'commands/top/rows.c', 'commands/top/screen.c', 'commands/top/snapshot.c',
   'commands/top/source.c', 'commands/top/top.c', 'commands/top/trouble_pane.c',
   'commands/why/why.c', 'commands/why/why_output.c', 'commands/why/why_prefix.c',
-  'explain/cooldown.c', 'explain/declaration.c', 'explain/event.c', 'explain/frozen.c', 'explain/leases.c', 'explain/near.c',
-  'explain/obstacle.c', 'explain/party.c', 'explain/ranges.c', 'explain/refusal.c', 'explain/spared.c', 'explain/waiting.c',
+  'explain/cooldown.c', 'explain/declaration.c', 'explain/event.c', 'explain/frozen.c', 'explain/leases.c', 'explain/named.c',
+  'explain/near.c', 'explain/obstacle.c', 'explain/party.c', 'explain/ranges.c', 'explain/refusal.c', 'explain/spared.c', 'explain/waiting.c',
   'explain/why/advice.c', 'explain/why/advice_print.c', 'explain/why/awaited.c', 'explain/why/clues.c', 'explain/why/heirs.c',
   'explain/why/lockfile.c', 'explain/why/reasons.c', 'explain/why/unlocking.c', 'explain/why/victims.c',
 )

@@ -27,9 +27,10 @@ void declaration_print(const cJSON *status, const char *indent)
 
 	if (!declared)
 		return;
-	prose("%srights  declared as %s for %s%s%s\n", indent, json_text(declared, "name"),
+	prose("%srights  declared as %s for %s%s%s%s\n", indent, json_text(declared, "name"),
 		declared_takers(declared).text,
 		str_if(slots > 0, "; %" PRId64 " slot%s", slots, str_plural(slots)),
+		str_if(json_true(declared, "named"), "; named slots"),
 		str_if(overdue_ms > 0, "; overdue after %s", duration_text(overdue_ms)));
 	if (*json_text(declared, "description"))
 		prose("%sabout   %s\n", indent, json_text(declared, "description"));

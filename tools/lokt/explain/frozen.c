@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/duration.h"
+#include "base/json.h"
 #include "base/str.h"
 #include "client/mount/label.h"
 #include "client/view.h"
@@ -24,7 +25,8 @@ const char *freeze_text(const cJSON *item, bool scope)
 
 	return str("%s%s%s%s", freeze_by_text(item), str_if(*freeze.reason, " (%s)", freeze.reason),
 		str_if(freeze.left_ms >= 0, ", thaws in %s", duration_text(freeze.left_ms)),
-		str_if(scope && freeze.wide, " (%s is frozen)", freeze_what(freeze.name)));
+		str_if(scope && (freeze.wide || json_true(item, "of_pool")), " (%s is frozen)",
+			freeze_what(freeze.name)));
 }
 
 const char *freeze_what(const char *name)

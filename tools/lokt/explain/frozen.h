@@ -9,8 +9,8 @@
 /* Returns who has set a freeze, and its freeze label if it has one: "frozen by ada under the label holidays". */
 const char *freeze_by_text(const cJSON *item);
 
-/* Describes a freeze: "frozen by ada (new disks), thaws in 7 s". If `scope` is true and the freeze covers a prefix or the
- * whole mount, the text also names what is frozen. */
+/* Describes a freeze: "frozen by ada (new disks), thaws in 7 s". If `scope` is true and the freeze covers a prefix, the
+ * whole mount or the pool of a slot, the text also names what is frozen. */
 const char *freeze_text(const cJSON *item, bool scope);
 
 /* Returns what a freeze on `name` covers, for use in a sentence: "the whole mount" for @all, and otherwise `name` itself. */

@@ -11,6 +11,7 @@
 #include "client/freeze.h"
 #include "client/mount/request.h"
 #include "cooldown.h"
+#include "named.h"
 #include "ranges.h"
 
 /* Returns "ada (pid 4123)". */
@@ -166,7 +167,7 @@ static const cJSON *freeze_blame(
 	const bool stopped =
 		err == EBUSY || (request->thaw && !cooling && !strchr(request->names, '+'));
 
-	if (err != EBUSY && lock->holder.json)
+	if (err != EBUSY && lock->holder.json && !named_is_pool(lock->json))
 		return NULL;
 	return freeze || !stopped ? freeze : lock->freeze.json;
 }
@@ -183,12 +184,17 @@ const char *reason_text(const cJSON *status, const struct request *request, int 
 	const struct lock_view lock = lock_of(status);
 	const cJSON *freeze = freeze_blame(&lock, request, err);
 	const char *size = size_text(lock.declared, request), *held = obstacle_text(status);
+	const char *named = named_reason_text(status, request, err);
 
+	if (*named)
+		return named;
 	if (err == EINVAL)
 		return *size ? size : mismatch_text(&lock, request);
 	if (freeze)
 		return frozen_text(freeze, request->ignore);
 	if (err == EBUSY)
+		return "";
+	if (named_is_pool(status))
 		return "";
 	if (request->every_ms && lock.cooldown)
 		return str_join(

@@ -24,7 +24,7 @@ void lost_print(const cJSON *status, const char *indent);
 const char *cycle_text(const cJSON *event);
 
 /* Explains why `request` failed with the errno `err`, in words that follow "NAME is", such as "held by ada (…)". `status` is
- * the lock's status, or NULL. */
+ * the lock's status after named_note(), or NULL. */
 const char *reason_text(const cJSON *status, const struct request *request, int err);
 
 #endif

@@ -10,6 +10,7 @@
 #include "base/str.h"
 #include "client/hold.h"
 #include "client/mount/label.h"
+#include "named.h"
 #include "ranges.h"
 
 const char *who_text(const struct party *party)
@@ -46,6 +47,14 @@ const char *names_text(const cJSON *item)
 	return names;
 }
 
+const char *group_text(const cJSON *item)
+{
+	const cJSON *pool = cJSON_GetArrayItem(json_object(item, "slot_names"), 0);
+
+	return pool && json_count(item, "names") == 1 + cJSON_GetArraySize(pool) ? ""
+										 : names_text(item);
+}
+
 const char *numbers_text(const struct party *party, const char *name)
 {
 	uint32_t numbers[SLOTS_MOST];
@@ -71,7 +80,12 @@ const char *numbers_text(const struct party *party, const char *name)
 const char *slots_text(const struct party *party)
 {
 	const char *numbers = numbers_text(party, NULL);
+	const char *names = "";
 
+	json_each(pool, party->json, "slot_names")
+		names = str_join(" ", names, named_slots_text(party->json, pool->string));
+	if (*names)
+		return str("slot%s %s", strpbrk(names, ", ") ? "s" : "", names);
 	if (*numbers)
 		return str("slot%s %s", strpbrk(numbers, ", -") ? "s" : "", numbers);
 	return str_if(party->take > 1, "%" PRId64 " slots", party->take);
@@ -135,7 +149,7 @@ const char *holder_text(const cJSON *item)
 	const char *details = str_join(", ", process_text(&holder), slots_text(&holder),
 		ranges_text(item), duration_text(holder.age_ms),
 		str_if(holder.left_ms >= 0, "expires in %s", duration_text(holder.left_ms)),
-		holder_reason_text(&holder), str_opt("as ", names_text(item)),
+		holder_reason_text(&holder), str_opt("as ", group_text(item)),
 		keeper_text(&holder));
 
 	return str("held by %s (%s)", who_text(&holder), details);

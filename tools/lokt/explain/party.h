@@ -24,12 +24,15 @@ const char *process_text(const struct party *party);
  * "names" and the single "name" that an event, a freeze or a lost lock may have. */
 const char *names_text(const cJSON *item);
 
+/* Does the same, but returns "" if the names are only one pool and its named slots, which slots_text() describes. */
+const char *group_text(const cJSON *item);
+
 /* Returns the slot numbers that a holder has in the pool `name`, such as "0,1" or "0-5,7". If `name` is NULL, it lists the
  * numbers for all of the holder's pools. */
 const char *numbers_text(const struct party *party, const char *name);
 
-/* Describes the slots of a holder or waiter by number: "slot 3" or "slots 0-5,7". If no numbers are known, it gives only a
- * count above 1: "200 slots". */
+/* Describes the slots of a holder or waiter by number or name: "slot 3", "slots 0-5,7" or "slot usb0". If neither is known, it
+ * gives only a count above 1: "200 slots". */
 const char *slots_text(const struct party *party);
 
 /* Lists the options of a waiter's request, joined by commas. Examples are "for a lease", "takes 2 slots", "every 4 min",

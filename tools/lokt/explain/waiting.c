@@ -19,6 +19,7 @@
 #include "client/proc/process.h"
 #include "base/str.h"
 #include "client/mount/request.h"
+#include "named.h"
 
 /* Only the first FRONT waiters print a new notice when the holder changes, so that a long queue does not flood a
  * terminal. */
@@ -109,6 +110,13 @@ static bool fits_under_lease(const struct request *request, const cJSON *lease)
 		holder_suits(lease, request);
 }
 
+/* Returns true if a pool with named slots has enough of them in service for a request, besides `used`. */
+static bool pool_has_others(const cJSON *status, const struct request *request, int used)
+{
+	return named_is_pool(status) &&
+		named_count(status).in_service - used >= MAX(1, (int64_t)request->take);
+}
+
 /* Prints "NAME is `text`; waiting". If the user's own lease is in the way, it also says how to release, renew or use that. */
 static void notice_say(
 	const struct waiting *waiting, const cJSON *status, const char *text, const char *place)
@@ -119,8 +127,10 @@ static void notice_say(
 
 	caller_find(&caller, waiting->mount, request->owner);
 	const cJSON *own = caller_lease(&caller, status);
+	const bool harmless = waiting->deed == DEED_HOLD &&
+		pool_has_others(status, request, named_slots_used(status, own));
 
-	if (!own || (!*request->owner && host_is_other(waiting->mount, own))) {
+	if (!own || harmless || (!*request->owner && host_is_other(waiting->mount, own))) {
 		say("%s is %s; waiting%s", name, text, place);
 		return;
 	}
@@ -131,13 +141,25 @@ static void notice_say(
 	else if (waiting->deed == DEED_LEASE && !*request->owner)
 		say("%s is %s; waiting for your own lease%s; if another run has taken it, give each its own --owner; "
 		    "otherwise release it with: %s unlock %s",
-			name, text, place, advice_lokt(), name);
+			name, text, place, advice_lokt(), named_hold_name(own, name));
 	else
 		say("%s is %s; waiting for your own lease%s; release it with: %s unlock %s%s", name,
-			text, place, advice_lokt(), name, str_opt(" --owner ", request->owner));
+			text, place, advice_lokt(), named_hold_name(own, name),
+			str_opt(" --owner ", request->owner));
 	if (waiting->deed == DEED_HOLD && fits_under_lease(request, own))
 		say("to run under that lease instead, give guard these flags: --under-lease --close --owner %s",
 			json_text(own, "owner"));
+}
+
+/* Describes the lease that the waiter's label has in a pool with named slots, since that blocks a second one for any slot. */
+static const char *own_lease_text(const struct waiting *waiting, const cJSON *status)
+{
+	struct caller caller;
+
+	caller_find(&caller, waiting->mount, waiting->request->owner);
+	const cJSON *own = caller_lease(&caller, status);
+
+	return own ? holder_text(own) : "";
 }
 
 /* Prints what keeps the waiter from getting the lock `name`, unless news_update() finds that the user needs no new notice.
@@ -152,9 +174,13 @@ static bool wait_say(const struct waiting *waiting, const char *name)
 	}
 	const bool found = queue_cut(status, waiting->waiter);
 
+	named_note(waiting->mount, status);
+	queue_cut(cJSON_GetObjectItemCaseSensitive(status, "pool"), waiting->waiter);
 	next_runs_note(waiting->mount, status, waiting->request);
 	const char *text = reason_text(status, waiting->request, EAGAIN);
 
+	if (!*text && waiting->deed == DEED_LEASE && named_is_pool(status))
+		text = own_lease_text(waiting, status);
 	if (*text && (!waiting->news || news_update(waiting->news, status, found)))
 		notice_say(waiting, status, text, place_text(waiting, status, found));
 	cJSON_Delete(status);
@@ -178,10 +204,28 @@ static bool is_held_by(const cJSON *holder, int64_t pid)
 			json_int(holder, "pid_start_ns", 0) == process_start_ns(pid));
 }
 
-/* Returns the nearest ancestor of the waiter that holds the lock, or 0. */
-static int64_t ancestor_find(const cJSON *status, pid_t waiter)
+/* Returns the nearest ancestor of the waiter that has the hold `holder`, or 0. */
+static int64_t ancestor_of(const cJSON *holder, pid_t waiter)
 {
-	for (int64_t pid = process_parent(waiter); pid > 0; pid = process_parent(pid))
+	int64_t pid = process_parent(waiter);
+
+	while (pid > 0 && !is_held_by(holder, pid))
+		pid = process_parent(pid);
+	return MAX(pid, 0);
+}
+
+/* Returns the nearest ancestor of the waiter that holds the lock, or 0. In a pool with named slots the ancestors matter only if
+ * they leave too few slots for the request. */
+static int64_t ancestor_find(const cJSON *status, const struct waiting *waiting)
+{
+	int used = 0;
+
+	json_each(holder, status, "holders")
+		if (named_is_pool(status) && ancestor_of(holder, waiting->waiter))
+			used += named_slots_used(status, holder);
+	if (named_is_pool(status) && (used == 0 || pool_has_others(status, waiting->request, used)))
+		return 0;
+	for (int64_t pid = process_parent(waiting->waiter); pid > 0; pid = process_parent(pid))
 		json_each(holder, status, "holders")
 			if (is_held_by(holder, pid))
 				return pid;
@@ -193,7 +237,7 @@ static int64_t ancestor_find(const cJSON *status, pid_t waiter)
 static bool ancestor_say(const struct waiting *waiting, const char *name)
 {
 	cJSON *status = mount_status(waiting->mount, name);
-	const int64_t ancestor = ancestor_find(status, waiting->waiter);
+	const int64_t ancestor = ancestor_find(status, waiting);
 	const bool found = queue_cut(status, waiting->waiter);
 
 	if (ancestor)

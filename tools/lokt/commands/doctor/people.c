@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "explain/named.h"
 #include "explain/why/heirs.h"
 #include "client/freeze.h"
 #include "client/proc/holder.h"
@@ -92,6 +93,8 @@ static void holders_check(struct doctor *doctor)
 		return;
 	}
 	json_each(lock, doctor->status, "locks") {
+		if (named_is_pool(lock)) /* its slots have the same holders */
+			continue;
 		json_each(holder, lock, "holders") {
 			const char *what = json_true(lock, "deleted")
 				? "its file was removed, so it does not lock a new one"

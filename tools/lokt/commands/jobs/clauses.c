@@ -10,6 +10,7 @@
 #include "client/mount/label.h"
 #include "client/records.h"
 #include "explain/event.h"
+#include "explain/named.h"
 
 const char *since_text(const struct job_row *row, int64_t ms)
 {
@@ -47,6 +48,9 @@ const char *holders_clause(const struct job_row *row, bool obstacle)
 	const struct lock_view *lock = &row->lock;
 	const struct party *holder = &lock->holder;
 
+	if (holder->json && named_is_pool(lock->json))
+		return str("%d of %d slots%s", named_count(lock->json).held,
+			named_count(lock->json).all, obstacle ? " in use" : "");
 	if (holder->slots > 1)
 		return str("%" PRId64 " of %" PRId64 " slots%s", lock->used, holder->slots,
 			obstacle ? " in use" : "");

@@ -13,6 +13,7 @@
 #include "client/freeze.h"
 #include "client/proc/job_command.h"
 #include "client/proc/place.h"
+#include "explain/named.h"
 #include "explain/refusal.h"
 
 enum lock_column {
@@ -96,8 +97,13 @@ const char *status_process_text(const struct party *party, const char *word)
 /* Fills the SLOT cell, if the holder has slots of a pool. The column is left out if no row fills it. */
 static void cell_slot(struct table *table, const struct party *holder, const char *name)
 {
-	const char *text = numbers_text(holder, name);
+	const char *text = numbers_text(holder, name),
+		   *names = named_slots_text(holder->json, name);
 
+	if (*names)
+		table_cell(table, LOCK_SLOT, names, NULL);
+	if (json_object(holder->json, "slot_names"))
+		return;
 	if (!*text)
 		text = slots_text(holder);
 	if (*text)
@@ -143,6 +149,8 @@ static void cell_state(struct table *table, const struct lock_view *lock)
 
 	if (is_shown(table) && strcmp(state, "free") == 0 && lock->cooldown)
 		state = "cooldown";
+	else if (is_shown(table) && named_is_pool(lock->json) && strcmp(state, "frozen") != 0)
+		state = str("%d of %d", named_count(lock->json).held, named_count(lock->json).all);
 	else if (is_shown(table) && lock->holder.slots > 1)
 		state = str("%" PRId64 " of %" PRId64, lock->used, lock->holder.slots);
 	else if (is_shown(table) && lock->holders == 1 && lock->holder.run_lost)
@@ -165,12 +173,15 @@ static void lock_cells(struct table *table, const struct lock_view *lock)
 					  : cooldown_next_ms(lock->cooldown));
 }
 
-/* Adds a lock's rows to the table: one for each holder, or a single row if it has no holder. */
+/* Adds a lock's rows to the table: one for each holder, or a single row if it has no holder. On a terminal a
+ * pool with named slots gets a single row too, since the rows of its slots follow with the holders. */
 static void lock_rows(struct table *table, const struct lock_view *lock, bool cluster)
 {
 	const cJSON *holder =
 		cJSON_GetArrayItem(cJSON_GetObjectItemCaseSensitive(lock->json, "holders"), 0);
 
+	if (is_shown(table) && named_is_pool(lock->json))
+		holder = NULL;
 	for (bool first = true; first || holder; first = false) {
 		table_row(table);
 		holder_cells(table, holder, lock->name, cluster);

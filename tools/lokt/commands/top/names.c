@@ -11,6 +11,7 @@
 #include "client/proc/job_command.h"
 #include "client/proc/place.h"
 #include "base/output.h"
+#include "explain/named.h"
 #include "explain/refusal.h"
 
 const struct column names_columns[NAMES_COLUMNS] = {
@@ -69,7 +70,7 @@ static void owner_put(char *cell, const struct party *person)
  * THAW, so there a freeze has its time here too. */
 static int64_t ttl_find(const struct lock_view *lock)
 {
-	if (lock->holder.json)
+	if (lock->holder.json && !named_is_pool(lock->json))
 		return lock->holder.left_ms;
 	if (lock->freeze.json)
 		return output_width() > 0 ? lock->freeze.left_ms : -1;
@@ -80,7 +81,9 @@ void names_cells(struct cells *cells, const struct row *row)
 {
 	char(*text)[GRID_CELL] = cells->text;
 	const struct lock_view *lock = &row->lock;
-	const struct party *holder = &lock->holder;
+	const struct party nobody = party_of(NULL);
+	/* The rows of a pool's named slots show its holders. */
+	const struct party *holder = named_is_pool(lock->json) ? &nobody : &lock->holder;
 
 	cell_put(text[NAMES_NAME], lock->name);
 	cell_put(text[NAMES_STATE], row_state(row));

@@ -10,6 +10,7 @@
 #include "client/freeze.h"
 #include "client/cluster.h"
 #include "base/json.h"
+#include "explain/named.h"
 
 void rows_finish(struct rows *rows)
 {
@@ -109,7 +110,7 @@ bool rows_again(struct rows *rows, const char *filter, enum order order)
 	json_each_in(lock, locks) {
 		struct row row = row_make(lock);
 
-		rows->held += row.lock.holders > 0;
+		rows->held += row.lock.holders > 0 && !named_is_pool(lock); /* its slots count */
 		rows->waiting += waiters_once(lock);
 		rows->frozen += row.lock.freeze.json != NULL;
 		if (lock_passes(lock, filter))
@@ -144,13 +145,16 @@ const char *row_state(const struct row *row)
 		return "frozen";
 	if (!holder->json)
 		return lock->cooldown ? "cooldown" : "waited";
+	if (named_is_pool(lock->json))
+		return str(
+			"slots %d/%d", named_count(lock->json).held, named_count(lock->json).all);
 	if (holder->slots > 1)
 		return str("slots %" PRId64 "/%" PRId64, lock->used, holder->slots);
 	if (holder->shared)
 		return str("shared %s%d", MB_CUR_MAX > 1 ? "×" : "x", lock->holders);
 	if (holder->lease)
 		return holder->run_lost ? "lost" : "lease";
-	return list(holder->json, "names") ? "group" : "held";
+	return list(holder->json, "names") && !list(lock->json, "slot_of") ? "group" : "held";
 }
 
 size_t row_people(const struct row *row)

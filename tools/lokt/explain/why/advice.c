@@ -20,10 +20,13 @@
 #include "client/proc/place.h"
 #include "client/proc/process.h"
 #include "heirs.h"
+#include "explain/named.h"
 #include "explain/obstacle.h"
 #include "reasons.h"
 #include "base/spelling.h"
 #include "victims.h"
+
+#define SLOTS_ADVISED 3 /* the most slots out of service that get a line of advice */
 
 void advice_add(struct advice *advice, const char *does, const char *format, ...)
 {
@@ -172,7 +175,7 @@ static void release_advise(struct advice *advice, const struct reasons *reasons)
 
 	if (lease) {
 		advice_add(advice, victims_text("releases your lease", lease, name),
-			"lokt unlock %s", name);
+			"lokt unlock %s", named_hold_name(lease, name));
 		return;
 	}
 	if (party_of(holder).run_lost &&
@@ -331,19 +334,61 @@ static void take_advise(
 			str("%s --ignore-freeze %s", slots, pass));
 }
 
+/* Does what take_advise() does, for a pool with named slots or a slot, unless that is frozen. */
+static void slot_advise(struct advice *advice, const struct reasons *reasons)
+{
+	const cJSON *status = reasons->status;
+
+	if (named_is_free(status)) {
+		repeat_advise(advice, reasons);
+		guard_advise(advice, reasons,
+			named_is_pool(status) ? "takes a free slot at once"
+					      : "takes it and runs the command",
+			"");
+	} else if (json_is(status, "out", "undeclared") ||
+		(named_is_pool(status) && named_count(status).in_service == 0)) {
+		guard_advise(advice, reasons,
+			"waits for a slot in service; --timeout DUR limits the wait", " --wait");
+	} else {
+		guard_advise(
+			advice, reasons, "waits for its turn; --timeout DUR limits the wait", "");
+	}
+}
+
+/* Says how to put slots into service. Who may lift a slot's freeze is only in the slot's own status. */
+static void service_advise(struct advice *advice, const struct reasons *reasons)
+{
+	const cJSON *status = reasons->status, *pool = named_pool(status);
+	const bool admin = reasons->role == ROLE_ADMIN;
+	int shown = 0;
+
+	if (admin && pool && *json_text(status, "out") && !json_is(status, "out", "frozen"))
+		advice_add(advice, "for an admin: puts it into the pool's service", "%s",
+			named_declare_command(pool, reasons->name));
+	json_each(slot, status, "slot_states")
+		if (*json_text(slot, "out") && !json_is(slot, "out", "undeclared") &&
+			shown++ < SLOTS_ADVISED)
+			advice_add(advice, "shows how to put that slot into service",
+				"lokt why %s.%s", reasons->name, json_text(slot, "name"));
+}
+
 void advice_find(struct advice *advice, const struct reasons *reasons)
 {
 	const struct lock_view lock = lock_of(reasons->status);
+	const bool named = named_pool(lock.json);
 
 	*advice = (struct advice){0};
 	lost_advise(advice, &lock);
-	if (reasons->role != ROLE_STRANGER)
+	if (reasons->role != ROLE_STRANGER && named && !lock.freeze.json)
+		slot_advise(advice, reasons);
+	else if (reasons->role != ROLE_STRANGER)
 		take_advise(advice, reasons, &lock);
+	service_advise(advice, reasons);
 	if (lock.cooldown && !lock.holder.json)
 		cooldown_advise(advice, reasons, lock.cooldown);
 	if (lock.holder.json || lock.freeze.json)
 		advice_add(advice, "follows its events", "lokt audit --tail --name %s", lock.name);
-	if (lock.holder.json)
+	if (lock.holder.json && !(named && named_is_free(lock.json)))
 		release_advise(advice, reasons);
 	advice_add_thaw(advice, reasons, lock.name);
 	if (reasons->role == ROLE_STRANGER)

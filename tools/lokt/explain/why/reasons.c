@@ -14,6 +14,7 @@
 #include "explain/declaration.h"
 #include "base/duration.h"
 #include "explain/event.h"
+#include "explain/named.h"
 #include "client/log/history.h"
 #include "client/proc/holder.h"
 #include "base/json.h"
@@ -149,6 +150,7 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 	if (!reasons->status)
 		return errno;
 	reasons->cluster = cluster_read(mount);
+	named_note(mount, reasons->status);
 	next_runs_note(mount, reasons->status, NULL);
 	declaration_note(mount, reasons->status);
 	command_add(cJSON_GetObjectItemCaseSensitive(reasons->status, "holder"));
@@ -257,7 +259,7 @@ static void holder_print(const struct reasons *reasons, const cJSON *item)
 	const char *terms = str_join(", ",
 		str_if(renewals > 0, "renewed %" PRId64 " time%s", renewals, str_plural(renewals)),
 		str_if(holder.shared, "shared"), str_opt("in ", slots_text(&holder)),
-		str_opt("in the group ", names_text(item)),
+		str_opt("in the group ", group_text(item)),
 		str_if(*holder.call, "with %s%s", holder.call, str_opt(" on ", ranges_text(item))),
 		str_if(holder.lease, "as a lease"), holder_reason_text(&holder));
 	const char *notes = str_join("; ", str_opt("a job runs under it: ", json_text(item, "job")),
@@ -271,13 +273,15 @@ static void holder_print(const struct reasons *reasons, const cJSON *item)
 		str_opt("; ", notes));
 }
 
-/* Returns the names of a group other than `name`. */
+/* Returns the names of a group other than `name`, and other than the pool of which that is a slot. */
 static const char *others_text(const cJSON *item, const char *name)
 {
 	const char *text = "";
 
 	json_each(other, item, "names")
-		if (cJSON_IsString(other) && strcmp(other->valuestring, name) != 0)
+		if (cJSON_IsString(other) && strcmp(other->valuestring, name) != 0 &&
+			!(json_object(item, "slot_names") &&
+				name_is_slot(name, other->valuestring)))
 			text = str_join(" and ", text, other->valuestring);
 	return text;
 }
@@ -288,7 +292,9 @@ static void waiter_print(const cJSON *item, const char *name)
 
 	prose("  queue   %" PRId64 ". %s for %s\n", waiter.position, party_text(item),
 		str_join(", ", duration_text(waiter.waited_ms), str_if(waiter.shared, "shared"),
-			terms_text(&waiter), str_opt("also needs ", others_text(item, name))));
+			terms_text(&waiter),
+			str_opt(*named_slots_text(item, name) ? "needs " : "also needs ",
+				others_text(item, name))));
 }
 
 static void cooldown_print(const cJSON *cooldown)
@@ -374,8 +380,10 @@ static void verdict_print(const struct reasons *reasons)
 static void state_print(const struct reasons *reasons, const struct lock_view *lock)
 {
 	const cJSON *freeze = lock->freeze.json;
-	const bool frozen = freeze && strcmp(lock->state, "frozen") == 0;
-	const char *obstacle = obstacle_text(lock->json);
+	const bool frozen =
+		freeze && (strcmp(lock->state, "frozen") == 0 || named_is_pool(lock->json));
+	const char *named = named_state_text(lock->json);
+	const char *obstacle = *named ? named : obstacle_text(lock->json);
 
 	if (frozen)
 		prose("%s is %s: no new holders until then\n", reasons->name,
@@ -407,6 +415,7 @@ void reasons_print(const struct reasons *reasons)
 	if (lock.cooldown)
 		cooldown_print(lock.cooldown);
 	declaration_print(lock.json, "  ");
+	named_print(lock.json, "  ");
 	list_print(reasons, &lock, "holders");
 	list_print(reasons, &lock, "waiters");
 	lost_print(lock.json, "  lost    ");

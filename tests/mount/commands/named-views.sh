@@ -1,0 +1,80 @@
+#!/usr/bin/env bash
+# suites: checked
+# status, why and the refusals show who has each slot of a pool with named slots, and which are out of service.
+# shellcheck disable=SC2154 # hold and queue set their variables
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+
+lokt_start
+export LOKT_MOUNT=$M PATH=${LOKT%/*}:$PATH
+
+code 0 declare board --slots named --everyone
+code 2 guard board -- true
+told "board is a pool without slots"
+for slot in a b c; do
+	code 0 declare board.$slot --everyone
+done
+code 0 freeze board.c 1h --reason smoke
+hold first board@owner=ada
+
+# A free slot beside a held one.
+for command in status why; do
+	code 0 $command board
+	told "board is available: 1 of 3 slots is free"
+	told "slot    a  held by ada"
+	told "slot    b  free"
+	told "slot    c  frozen by"
+done
+told "takes a free slot at once"
+code 0 why board.b
+code 2 why board.a
+code 2 why board.c
+code 2 why board.d
+told "board.d is not a declared slot of the pool board"
+code 2 guard board.d -- true
+told "to list the slots: lokt status board"
+code 2 guard board --take 3 -- true
+told "short of slots: 2 of 3 slots are in service, and you asked for 3; c is frozen by"
+code 1 guard board.b --shared -- true
+told "leave out --shared"
+code 1 guard board --slots 3 -- true
+told "board is a pool with named slots; leave out --slots"
+
+# In a group, the name that is in the way is blamed.
+hold other deploy
+code 2 guard board+deploy --try -- true
+told "board+deploy: deploy is held"
+let_go "$other"
+code 0 doctor
+told "1, none unusual"
+
+# An earlier waiter holds the free slot back, unless it waits for a thaw.
+queue big board@take=2,owner=big
+for name in board board.b; do
+	code 2 why $name
+	told "big (pid $big) waits first, for 2 slots"
+	code 2 guard $name --try -- true
+	told "big (pid $big) waits first"
+done
+die KILL "$big"
+code 0 freeze deploy 1h
+queue patient board+deploy@frozen=wait
+code 0 why board
+code 0 why board.b
+die KILL "$patient"
+
+code 0 lock board 1h --owner ci
+code 2 guard board --try -- true
+told "busy: 0 of 3 slots are free; a is held by ada"
+told "b is held by"
+let_go "$first"
+code 2 lock board 1h --owner ci --try
+told "already held by ci (lease, slot b"
+code 2 lock board 1h --owner ci --try --reenter --take 2
+told "already leased under your label ci (b)"
+
+# The pool's freeze stops a request for a slot.
+code 0 freeze board 1h --reason moving
+code 2 guard board.a -- true
+told "(board is frozen)"
+code 2 why board.a
+told "lokt unfreeze board "
