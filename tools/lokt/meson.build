@@ -27,7 +27,7 @@ lokt_sources = files(
   'commands/cron/expression.c', 'commands/cron/guarded_command.c', 'commands/cron/job_name.c', 'commands/cron/named_scripts.c',
   'commands/cron/skip_reason.c', 'commands/cron/watch_review.c',
   'commands/declare/declare.c', 'commands/declare/file.c', 'commands/declare/list.c', 'commands/declare/lost_access.c',
-  'commands/declare/resize.c',
+  'commands/declare/resize.c', 'commands/declare/slots.c',
   'commands/doctor/daemon.c', 'commands/doctor/doctor.c', 'commands/doctor/etcd.c', 'commands/doctor/hidden.c',
   'commands/doctor/limits.c', 'commands/doctor/log.c', 'commands/doctor/machine.c', 'commands/doctor/mounted.c',
   'commands/doctor/people.c', 'commands/doctor/probe.c', 'commands/doctor/rights.c', 'commands/doctor/settings.c',

@@ -45,6 +45,7 @@ lokt why n|nightly
 lokt declare z|zone
 lokt declare zone --user roo|root
 lokt declare zone --group roo|root
+lokt declare zone --slots |named none
 lokt lock --ov|--overdue-after
 lokt guard --|$("$LOKT" guard --help | sed -nE 's/^  (-., )?(--[a-z-]+).*/\2/p' | one_line)
 lokt guard --ttl |10m 10s 1h 1m

@@ -65,6 +65,7 @@ _lokt_value() {
 	USER) COMPREPLY=($(compgen -u -- "$2")) ;;
 	GROUP) COMPREPLY=($(compgen -g -- "$2")) ;;
 	DUR) words='10s 1m 10m 1h' ;;
+	SLOTS) words='named none' ;;
 	WHAT) words='kill term warn' ;;
 	MODE) words='lokt nolock broken' ;;
 	ORDER) words='scanline hilbert spiral' ;;

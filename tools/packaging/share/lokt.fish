@@ -59,6 +59,8 @@ function __lokt_value --argument-names kind
 			__fish_complete_groups
 		case DUR
 			string split ' ' '10s 1m 10m 1h'
+		case SLOTS
+			string split ' ' 'named none'
 		case WHAT
 			string split ' ' 'kill term warn'
 		case MODE

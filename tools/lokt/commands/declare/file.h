@@ -13,6 +13,10 @@ struct mount;
 
 #define DESCRIPTION_MAX 1024 /* the longest description of a declaration, in bytes */
 
+/* Why a mount whose rules are older than version 7 refuses a pool with named slots. */
+#define NAMED_IS_TOO_NEW                                                                           \
+	"this mount, or another host of its cluster, runs a loktfs that is too old for them; upgrade it"
+
 struct declared_file {
 	char name[NAME_MAX + 1]; /* the file's name in declared/; "" if the file does not exist */
 	struct terms terms;
@@ -37,6 +41,10 @@ bool declared_equal(const struct declared_file *a, const struct declared_file *b
  * another exit code after a message. */
 int declared_put(const struct mount *mount, int dir, const struct declared_file *old,
 	const struct declared_file *new);
+
+/* Returns true if a lock is in use, and the declaration `terms` would make it a pool with named slots or a slot of one, or end
+ * that. `status` is the lock's. It returns false for the slots of a pool that would end, since the pool is in use too. */
+bool lock_is_recast(const cJSON *status, const struct terms *terms);
 
 /* Prints why the mount has refused to change a declaration, and returns the exit code. `terms` has the name and the
  * settings that were asked for, and `err` is the errno. */

@@ -8,6 +8,7 @@
 #include <stdint.h>
 
 struct mount;
+struct terms;
 
 /* Prints the declaration of `pattern`, a name or a prefix. If `pattern` is NULL, prints all declarations. */
 void declared_print(const struct mount *mount, const cJSON *jobs, const char *pattern, bool json);
@@ -17,8 +18,12 @@ void declared_print(const struct mount *mount, const cJSON *jobs, const char *pa
  * are jobs.json before and after the change. */
 void lost_access_say(const struct mount *mount, const cJSON *before, const cJSON *after);
 
-/* Prints how to empty each pool that cannot be resized because it has holders or waiters. `pattern` is the declared name
- * or prefix. `slots` is the new size, or 0 if the command gave none, as with --remove. */
-void resize_say(const struct mount *mount, const char *pattern, uint32_t slots);
+/* Says whether the changed declaration `name` has made or unmade a pool with named slots, or added or retired a slot. */
+void slots_say(
+	const struct mount *mount, const char *name, const cJSON *before, const cJSON *after);
+
+/* Prints how to empty each lock whose holders or waiters keep a declaration from changing. `terms` has the declared name or
+ * prefix, and what the command's --slots asked for. */
+void resize_say(const struct mount *mount, const struct terms *terms);
 
 #endif

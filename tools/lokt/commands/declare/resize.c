@@ -6,6 +6,7 @@
 #include "client/freeze.h"
 #include "client/mount/mount.h"
 #include "explain/party.h"
+#include "file.h"
 #include "report.h"
 
 #define LABEL "resize"
@@ -41,7 +42,7 @@ static bool would_govern(const char *pattern, const struct lock_view *lock)
 		!freeze_covers(pattern, governor);
 }
 
-void resize_say(const struct mount *mount, const char *pattern, uint32_t slots)
+void resize_say(const struct mount *mount, const struct terms *terms)
 {
 	cJSON *status = mount_status(mount, NULL);
 
@@ -49,8 +50,10 @@ void resize_say(const struct mount *mount, const char *pattern, uint32_t slots)
 		const struct lock_view lock = lock_of(item);
 		const cJSON *waiter = cJSON_GetArrayItem(cJSON_GetObjectItem(item, "waiters"), 0);
 		const struct party first = lock.holder.json ? lock.holder : party_of(waiter);
+		const bool resized =
+			first.slots != terms->slots && would_govern(terms->pattern, &lock);
 
-		if (first.json && first.slots != slots && would_govern(pattern, &lock))
+		if (first.json && (resized || lock_is_recast(item, terms)))
 			steps_say(&lock);
 	}
 	cJSON_Delete(status);

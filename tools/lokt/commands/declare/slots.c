@@ -1,0 +1,116 @@
+/* Reports what a changed declaration means for a pool with named slots. See report.h. */
+#include <string.h>
+
+#include "base/json.h"
+#include "base/output.h"
+#include "base/str.h"
+#include "client/mount/mount.h"
+#include "explain/named.h"
+#include "explain/party.h"
+#include "file.h"
+#include "report.h"
+
+static bool is_pool(const cJSON *jobs, const char *name)
+{
+	return json_true(declared_named(jobs, name), "named");
+}
+
+static void restriction_say(const cJSON *pool, const char *slot)
+{
+	say("%s is out of service, because it does not admit everybody whom %s admits; "
+	    "to put it into service: %s",
+		slot, json_text(pool, "name"), named_declare_command(pool, slot));
+}
+
+/* Lists the watched jobs whose lock looks like a slot of a new pool, but is not declared. */
+static void blocked_say(const cJSON *jobs, const char *pool)
+{
+	const char *list = "", *last = "";
+
+	json_each(job, jobs, "jobs") {
+		const char *name = json_text(job, "name");
+
+		if (json_object(job, "watch") && name_is_slot(name, pool) &&
+			!declared_named(jobs, name) && strcmp(name, last) != 0)
+			list = str_join(", ", list, last = name);
+	}
+	if (*list)
+		say("these watched jobs can no longer run, because their locks are no slots of %s: %s; "
+		    "rename those locks, or undo this with: %s declare %s --slots none",
+			pool, list, advice_lokt(), pool);
+}
+
+static void pool_say(const cJSON *pool, const cJSON *jobs, bool is_new)
+{
+	const char *name = json_text(pool, "name"), *list = "";
+
+	json_each(slot, pool, "slot_states")
+		list = str_join(", ", list, str("%s.%s", name, json_text(slot, "name")));
+	if (is_new && *list)
+		say("these declarations are now the slots of %s: %s", name, list);
+	else if (is_new)
+		say("%s has no slots yet; add each with: %s", name,
+			named_declare_command(pool, str("%s.NAME", name)));
+	json_each(slot, pool, "slot_states")
+		if (json_is(slot, "out", "restricted"))
+			restriction_say(pool, str("%s.%s", name, json_text(slot, "name")));
+	if (is_new)
+		blocked_say(jobs, name);
+}
+
+static void slot_say(const cJSON *status)
+{
+	const struct lock_view lock = lock_of(status);
+	const char *pool = json_text(status, "slot_of");
+
+	if (json_is(status, "out", "undeclared"))
+		say("%s is retired from the pool %s%s", lock.name, pool,
+			str_if(lock.holder.json, "; %s (%s) keeps it until that hold ends",
+				who_text(&lock.holder), process_text(&lock.holder)));
+	else
+		say("%s is a slot of the pool %s%s", lock.name, pool,
+			json_is(status, "out", "frozen") ? ", and is frozen" : "");
+	if (json_is(status, "out", "restricted"))
+		restriction_say(named_pool(status), lock.name);
+}
+
+/* Says why a declaration below a pool's name is no slot. Of several such pools it names the nearest. */
+static void outsider_say(const cJSON *jobs, const char *pattern)
+{
+	char pool[NAME_MAX_LEN + 2] = "", *dot;
+
+	text_append(pool, sizeof(pool), "%s", pattern);
+	while ((dot = strrchr(pool, '.'))) {
+		const char *why = "a slot's own name has no dot";
+
+		*dot = '\0';
+		if (!is_pool(jobs, pool))
+			continue;
+		if (pattern_is_prefix(pattern))
+			why = "each slot needs a declaration of its own";
+		else if (name_is_slot(pattern, pool))
+			why = "it is a pool itself";
+		say("%s is no slot of the pool %s, because %s", pattern, pool, why);
+		return;
+	}
+}
+
+void slots_say(const struct mount *mount, const char *name, const cJSON *before, const cJSON *after)
+{
+	char pool[NAME_MAX_LEN + 1];
+	const bool concerned =
+		is_pool(after, name) || (name_pool(name, pool) && is_pool(after, pool));
+	cJSON *status = concerned ? mount_status(mount, name) : NULL;
+
+	named_note(mount, status);
+	if (named_is_pool(status))
+		pool_say(status, after, !is_pool(before, name));
+	else if (is_pool(before, name))
+		say("%s has no named slots any more; each %s.NAME is now a lock of its own", name,
+			name);
+	if (*json_text(status, "slot_of"))
+		slot_say(status);
+	else if (declared_named(after, name))
+		outsider_say(after, name);
+	cJSON_Delete(status);
+}
