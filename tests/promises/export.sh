@@ -36,3 +36,10 @@ single q
 code 0 import "${sample%1.json}3-trouble.json"
 same "the trouble in version 3" '[["acked",1,null],["declared",1,null],["failed",2,null],["late",0,null],["silent",0,true]] true' \
 	"$(jq -c '[.jobs[] | [.name, .failures, .untold]]' "$M/jobs.json") $(jq '.jobs[].watch.overdue' "$M/jobs/late")"
+
+single r
+jq 'del(.sha256) | (.leases, .freezes)[].expires_at = "2200-01-01T00:00:00.000Z"' "${sample%1.json}4.json" >"$T/fresh"
+code 0 import "${sample%1.json}4.json"
+code 0 import "$T/fresh"
+same "the slots of version 4" '[["a",null,"frozen"],["b",1,null],["c",1,null],["e",null,null],["d",2,"undeclared"]]' \
+	"$(status board '[.slot_states[] | [.name, .token, .out]]' -c)"

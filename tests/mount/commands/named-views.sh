@@ -69,7 +69,7 @@ told "b is held by"
 let_go "$first"
 code 2 lock board 1h --owner ci --try
 told "already held by ci (lease, slot b"
-code 2 lock board 1h --owner ci --try --reenter --take 2
+code 2 lock board 1h --owner ci --wait --timeout 100ms
 told "already leased under your label ci (b)"
 
 # The pool's freeze stops a request for a slot.

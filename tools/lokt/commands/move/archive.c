@@ -107,6 +107,15 @@ const struct term *archive_find_new_freeze(const struct archive *archive)
 	return NULL;
 }
 
+bool archive_has_pool(const struct archive *archive, const char *name)
+{
+	array_each(file, &archive->declarations) {
+		if (file->terms.named && (!name || strcmp(file->terms.pattern, name) == 0))
+			return true;
+	}
+	return false;
+}
+
 bool watch_is_skipped(const struct watch *watch)
 {
 	return watch->present_ms && watch->present_ms != watch->overdue_ms;

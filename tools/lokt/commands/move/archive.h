@@ -18,8 +18,8 @@
 #define ARCHIVE_FORMAT "lokt-export"
 /* The newest version of the export format. Each export states the lowest version that can express it, so an older lokt
  * either imports all of it or refuses it. Version 2 adds leases that take several slots. Version 3 adds watches,
- * declarations, and freezes with a freeze label or on a prefix. */
-#define ARCHIVE_VERSION 3
+ * declarations, and freezes with a freeze label or on a prefix. Version 4 adds pools with named slots. */
+#define ARCHIVE_VERSION 4
 #define ARCHIVE_BYTES (1UL << 30)            /* the largest size of an export, in bytes */
 #define ARCHIVE_ITEMS 262144                 /* the most items in an export; see archive_items() */
 #define ARCHIVE_NUMBER_MAX ((1LL << 53) - 1) /* the highest integer that JSON carries exactly */
@@ -153,6 +153,9 @@ const struct term *archive_find_take(const struct archive *archive);
 /* Returns the archive's first freeze that has a freeze label or is on a prefix, or NULL. Such a freeze needs version 3 of
  * the export format. It ignores freezes that an import leaves out. */
 const struct term *archive_find_new_freeze(const struct archive *archive);
+
+/* Returns true if an archive declares `name` as a pool with named slots. With NULL it looks for any such pool. */
+bool archive_has_pool(const struct archive *archive, const char *name);
 
 /* Returns true if the job has failed or is overdue. */
 static inline bool watch_trouble_is_set(const struct watch_trouble *trouble)

@@ -193,6 +193,11 @@ static void declaration_read(struct item *item, struct archive *archive)
 	file->gid = item_id(item, "gid");
 	if (item_member(item, "slots"))
 		terms->slots = (uint32_t)item_number(item, "slots", 1, UINT32_MAX);
+	terms->named = json_true(item->json, "named");
+	item_require(item, "named",
+		!item_member(item, "named") || cJSON_IsBool(item_member(item, "named")));
+	item_require(item, "named",
+		!terms->named || (!terms->slots && !pattern_is_prefix(terms->pattern)));
 	if (item_member(item, "overdue_ms"))
 		terms->overdue_ms = (uint64_t)item_number(item, "overdue_ms", 1, OVERDUE_MAX_MS);
 	item_require(item, "overdue_ms", !terms->overdue_ms || !pattern_is_prefix(terms->pattern));

@@ -42,24 +42,41 @@ const char *declaration_conflict(const struct transfer_mount *transfer,
 	const struct archive *archive, const struct declared_file *file)
 {
 	const cJSON *json = declared_named(transfer->jobs, file->terms.pattern);
+	const cJSON *settings = json_object(json_object(transfer->status, "log"), "settings");
 	struct declared_file there;
 
 	if (json &&
 		(declared_load(&there, transfer->declared, json) != 0 ||
 			!declared_equal(&there, file)))
 		return "the mount declares it differently; remove that with lokt declare --remove";
-	json_each(lock, transfer->status, "locks")
+	if (file->terms.named && json_int(settings, "rules", 0) < 7)
+		return "it has named slots, and " NAMED_IS_TOO_NEW;
+	json_each(lock, transfer->status, "locks") {
 		if (lock_is_resized(lock, archive, file))
 			return "it is held with another size";
+		if (lock_is_recast(lock, &file->terms))
+			return "it would change a pool with named slots, or a slot, that is in use";
+	}
 	return NULL;
+}
+
+bool declaration_shapes_pool(const struct archive *archive, const struct terms *terms)
+{
+	char pool[NAME_MAX_LEN + 1];
+
+	return terms->named ||
+		(terms->slots > 1 && name_pool(terms->pattern, pool) &&
+			archive_has_pool(archive, pool));
 }
 
 /* The declarations are created in sorted order, the most specific first. So a broader one never applies briefly to a
  * name that has its own. */
-bool declarations_put(const struct transfer_mount *transfer, const struct archive *archive)
+bool declarations_put(
+	const struct transfer_mount *transfer, const struct archive *archive, bool pools)
 {
 	array_each(file, &archive->declarations) {
-		if (!declared_named(transfer->jobs, file->terms.pattern) &&
+		if (declaration_shapes_pool(archive, &file->terms) == pools &&
+			!declared_named(transfer->jobs, file->terms.pattern) &&
 			declared_put(&transfer->mount, transfer->declared, NULL, file) != CODE_OK)
 			return false;
 	}

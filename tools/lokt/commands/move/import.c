@@ -183,9 +183,11 @@ static int import_run(const struct transfer_mount *transfer, struct archive *arc
 		return code;
 	if (!tokens_send(transfer, token_after(transfer, archive)))
 		return CODE_ERROR;
-	if (!terms_send(transfer, archive) ||
+	/* A lease needs its pool. The slots come last, so that no job gets one before its freeze or lease has arrived. */
+	if (!declarations_put(transfer, archive, true) || !terms_send(transfer, archive) ||
 		!watches_send(transfer, archive->watches.at, archive->watches.count) ||
-		!tree_put(transfer->files, archive) || !declarations_put(transfer, archive) ||
+		!tree_put(transfer->files, archive) ||
+		!declarations_put(transfer, archive, false) ||
 		!watches_send(
 			transfer, archive->declared_watches.at, archive->declared_watches.count)) {
 		say("the import is incomplete; remove the cause, and run it again");

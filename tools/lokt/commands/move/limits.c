@@ -102,6 +102,19 @@ static void files_charge(struct charge_list *charges, const struct archive *arch
 	charge(charges, (struct charge){.uid = geteuid(), .imported = true}, "max_space", lent_kib);
 }
 
+/* Charges the declarations that are created before the files, since they leave less room for those. */
+static void pools_charge(struct charge_list *charges, const struct transfer_mount *transfer,
+	const struct archive *archive)
+{
+	array_each(file, &archive->declarations) {
+		if (!declaration_shapes_pool(archive, &file->terms) ||
+			declared_named(transfer->jobs, file->terms.pattern))
+			continue;
+		charge(charges, (struct charge){.uid = file->uid}, "max_files", 1);
+		charge(charges, (struct charge){.uid = file->uid}, "max_space", file->len > 0);
+	}
+}
+
 static void claims_charge(struct charge_list *charges, const cJSON *claims)
 {
 	json_each_in(claim, claims) {
@@ -218,6 +231,7 @@ bool limits_check(const struct transfer_mount *transfer, const struct archive *a
 	transfer_mount_charge(&charges, transfer, archive->files.count > 0);
 	terms_charge(&charges, archive, true);
 	watches_charge(&charges, archive, true);
+	pools_charge(&charges, transfer, archive);
 	files_charge(&charges, archive, true);
 	qsort(charges.at, charges.count, sizeof(struct charge), charge_compare);
 	ok = sizes_check(archive, settings) && charge_list_check(&charges, settings, true) &&

@@ -48,9 +48,14 @@ bool transfer_mount_declarations(const struct transfer_mount *transfer, struct a
 const char *declaration_conflict(const struct transfer_mount *transfer,
 	const struct archive *archive, const struct declared_file *file);
 
-/* Creates the archive's declarations that the mount lacks. Returns false after a message. Call it after the other items
- * are imported: declarations count towards the mount's limits, but are never refused by them. */
-bool declarations_put(const struct transfer_mount *transfer, const struct archive *archive);
+/* Creates the archive's declarations that the mount lacks. Returns false after a message. With `pools` it creates only those
+ * for which declaration_shapes_pool() is true, and otherwise the rest. Create the rest after the other items are imported:
+ * declarations count towards the mount's limits, but are never refused by them. */
+bool declarations_put(
+	const struct transfer_mount *transfer, const struct archive *archive, bool pools);
+
+/* Returns true if a declaration makes a pool with named slots, or keeps a name from being a slot of one. */
+bool declaration_shapes_pool(const struct archive *archive, const struct terms *terms);
 
 /* conflict.c */
 
