@@ -107,7 +107,18 @@ visits() { # SUFFIX of the names
 	user bash -c 'echo exit 0 >"$1@overdue=399d"' bash "$L/refused$1"
 	printf '%s\n' "visitor visited$1" "run leased$1" "run reentered$1" "wants refused$1" >>"$T/visits"
 }
+# Also since format 9: pools with named slots, with a frozen slot, and leases on any slots and on a retired one.
+boards() { # NAME of the pool
+	local slot
+	: >"$M/declared/$1@slots=named"
+	for slot in a b c d e; do : >"$M/declared/$1.$slot"; done
+	echo 720h >"$M/freezes/$1.a"; : >"$M/leases/$1+beside-$1@ttl=720h,take=2,owner=pair"
+	: >"$M/leases/$1.d@ttl=720h,owner=one"; rm "$M/declared/$1.d"
+	no bash -c ': >"$1@take=4"' bash "$L/$1"; no bash -c ': >"$1@shared"' bash "$L/$1"
+	printf '%s\n' "named $1 pair b,c" "named $1 one d" >>"$T/visits"
+}
 if ((format >= 9)); then
+	boards board1
 	user bash -c 'for i in {2..40}; do : >"$1/fleet-$i@overdue=399d"; done' bash "$L" # this user watches build too
 	visits 1 # the next start puts these into a checkpoint
 fi
@@ -116,7 +127,7 @@ umount "$M"; sleep 0.4
 logs=("$S"/log.*)
 printf '{"seq":99999,"ts":"torn' >>"${logs[-1]}"
 start "256M$max_jobs"
-((format < 9)) || visits 2
+((format < 9)) || { visits 2; boards board2; }
 exec 9>"$L/released"; exec 9>&-; exec 9<>"$L/renewed@ttl=10s"; echo renew >&9; sleep 0.05; exec 9>&-
 (exec 9>"$L/a+b"); (exec 9>"$L/s@shared,owner=reader:1"); (exec 9>"$L/g@slots=4")
 # freezes
@@ -180,6 +191,7 @@ fi
 echo 720h >"$M/freezes/@all" ; rm "$M/freezes/@all"
 hold open; hold read@shared,owner=reader:1; hold read@shared; hold gpu@slots=4; hold one+two; hold long@ttl=720h; hold bound@bind=pid
 if ((format >= 9)); then echo exit 0 >"$L/abandoned@overdue=399d"; hold abandoned; fi # this visitor's end is no failure
+((format < 9)) || hold board2
 echo 720h >"$M/freezes/@all"
 cat "$M/status.json" >"$T/status.json"
 [ ! -e "$M/jobs.json" ] || cat "$M/jobs.json" >"$T/jobs.json"

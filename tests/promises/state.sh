@@ -75,6 +75,10 @@ kept() {
 			is "$1: its 30 days" yes "$( ((left > ttl - 600000 && left <= ttl)) && echo yes || echo "$left")"
 			;;
 		slot) is "$1: the slot at $name" "$owner" "$(member "$(<"$M/status/$name.json")" slot)" ;;
+		named) # POOL LABEL SLOTS
+			is "$1: the slots of $owner in $name" "$uid" \
+				"$(sed -E 's/.*"slot_names":\{[^[]*\[([^]]*)\].*/\1/; s/"//g' "$M/leases/$name@owner=$owner")"
+			;;
 		take) # NAME TAKE SLOTS
 			line=$(<"$M/status/$name.json")
 			[[ $line =~ \"slot_list\":(\[[0-9,]*\]) ]] && left=${BASH_REMATCH[1]} || left=[]
