@@ -374,7 +374,7 @@ void lease_close(struct lease *lease)
 {
 }
 
-bool reenter_find(struct duty *duty, char slots[SLOTS_TEXT], bool lease)
+bool reenter_find(struct duty *duty, cJSON *slots, bool lease)
 {
 	return true;
 }

@@ -408,7 +408,6 @@ char *__wrap_json_slurp(const char *path)
 static int duty_prepare(struct duty *duty)
 {
 	const struct plan *plan = &world.plan;
-	char slots[SLOTS_TEXT];
 	int err;
 
 	duty->hold = (struct hold){.fd = -1, .token = TOKEN};
@@ -420,7 +419,7 @@ static int duty_prepare(struct duty *duty)
 	}
 	duty->renewer = (struct renewer){.mount = duty->mount, .ttl_ms = plan->ttl_ms};
 	if (plan->holding == BY_SUBLEASE)
-		return (err = sublease_take(duty, slots)) || duty->reentered ? err : ESTALE;
+		return (err = sublease_take(duty, NULL)) || duty->reentered ? err : ESTALE;
 	draw(2); /* keeps the schedules of saved seeds */
 	err = renewer_start(&duty->renewer, &duty->hold.fd);
 	task_sleep(plan->lag_ms / 2); /* the reply with the grant */

@@ -93,7 +93,8 @@ static const char after[] =
 	"- If you are not sure that you still have your lease, add `--reenter` to\n"
 	"  `lokt lock`: it renews your lease instead of waiting for it.\n"
 	"- For a pool (ports, GPUs), `lokt guard gpu --slots 4` gives its command a\n"
-	"  number from 0 in `LOKT_SLOT`; `lokt lock` prints it.\n"
+	"  number from 0 in `LOKT_SLOT`; `lokt lock` prints it. If the pool is declared\n"
+	"  with named slots, leave out `--slots`, and `LOKT_SLOT` has a name.\n"
 	"- A program's own lock file may be in the mount's `run/` or `files/`. If one\n"
 	"  blocks you, `lokt why PATH` says who holds it or that it is stale; report that\n"
 	"  to your user.\n";

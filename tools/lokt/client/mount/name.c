@@ -144,6 +144,16 @@ bool name_accept_group(const char *text)
 	return false;
 }
 
+bool names_use_pool(const char *names, const char *pool)
+{
+	char name[NAME_MAX_LEN + 1];
+
+	while (names_next(&names, name))
+		if (strcmp(name, pool) == 0 || name_is_slot(name, pool))
+			return true;
+	return false;
+}
+
 void name_first(char *out, size_t room, const char *names)
 {
 	snprintf(out, room, "%.*s", (int)strcspn(names, strchr(names, '/') ? "" : "+"), names);

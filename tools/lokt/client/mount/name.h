@@ -41,6 +41,9 @@ enum misname name_classify(const char *text);
  * until the next call. */
 const char *name_advise(const char *text);
 
+/* Returns true if a group has the name `pool`, or a name of the form of its slots. */
+bool names_use_pool(const char *names, const char *pool);
+
 /* Writes the first name of a group. A single name, or the spelling of a path, is copied. */
 void name_first(char *out, size_t room, const char *names);
 

@@ -13,7 +13,8 @@ struct request {
 	bool try, shared;
 	bool thaw; /* wait for a thaw too, in place of failing */
 	bool latest, reenter;
-	bool guarded; /* a hold will report its outcome; this is no part of the text */
+	bool exclusive; /* guard --exclusive; this is no part of the text */
+	bool guarded;   /* a hold will report its outcome; this is no part of the text */
 	int64_t every_ms, retry_ms; /* 0: not said */
 	int64_t overdue_ms;         /* the watch; 0: not said */
 	uint64_t slots;             /* 0: not said */

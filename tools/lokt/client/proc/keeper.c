@@ -16,7 +16,9 @@
 #include "base/json.h"
 #include "holder.h"
 #include "base/processes.h"
+#include "client/mount/name.h"
 #include "core/base/array.h"
+#include "core/base/spec.h"
 #include "process.h"
 
 /* Pairs a lock with one of its holders, or with a process that has the lock open. Lists of these are sorted by `name`, then
@@ -42,6 +44,7 @@ struct keeper_search {
 	 * one process may hold many locks. */
 	int64_t opener;
 	bool opener_has;
+	bool has_pools;       /* a holder has named slots */
 	struct presence last; /* the process whose descriptors are being read */
 	const char *file;     /* openers_find() searches for this path, and fills `pids` */
 	cJSON *pids;
@@ -109,6 +112,28 @@ static bool is_anothers(const struct keeper_search *search, const struct presenc
 	return false;
 }
 
+static void seen_note(struct keeper_search *search, int64_t pid, const struct presence *left)
+{
+	if (search->last.pid != pid)
+		search->last = (struct presence){.start_ns = process_start_ns(pid), .pid = pid};
+	search->last.name = left->name;
+	array_add(&search->seen, search->last);
+}
+
+/* Returns true if a process that has the file of `names` open has the hold `left` although the lock is not among them, as the
+ * file `board` can hold board.usb0. That file may as well hold another slot, so only guard's variable tells. */
+static bool is_by_other_name(const struct presence *left, int64_t pid, const char *names)
+{
+	char all[NAME_MAX + 1], variable[64];
+
+	if (!json_object(left->holder, "slot_names") || names_have(names, left->name))
+		return false;
+	json_names(all, sizeof(all), left->holder);
+	snprintf(variable, sizeof(variable), "LOKT_TOKEN=%" PRId64,
+		json_int(left->holder, "token", 0));
+	return names_have_all(all, names) && process_has_variable(pid, variable);
+}
+
 /* Records that the process `pid` has a file such as …/locks/a+b@ttl=1m open. Adds an entry to keeper_search::seen for each of
  * the file's locks that is in keeper_search::left. */
 static void seen_add(struct keeper_search *search, int64_t pid, const char *path)
@@ -117,17 +142,15 @@ static void seen_add(struct keeper_search *search, int64_t pid, const char *path
 
 	strcpy(names, strrchr(path, '/') + 1);
 	names[strcspn(names, "@ ")] = '\0'; /* " (deleted)" may follow */
+	for (size_t i = 0; search->has_pools && name_is_group(names) && i < search->left.count; i++)
+		if (is_by_other_name(&search->left.at[i], pid, names))
+			seen_note(search, pid, &search->left.at[i]);
 	for (const char *name; (name = strsep(&rest, "+"));) {
 		const struct presence *left =
 			presence_find(&search->left, (struct presence){.name = name}, name_compare);
 
-		if (!left)
-			continue;
-		if (search->last.pid != pid)
-			search->last =
-				(struct presence){.start_ns = process_start_ns(pid), .pid = pid};
-		search->last.name = left->name;
-		array_add(&search->seen, search->last);
+		if (left)
+			seen_note(search, pid, left);
 	}
 }
 
@@ -184,6 +207,7 @@ static void lock_note(struct keeper_search *search, const cJSON *lock)
 	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(lock, "holders")) {
 		const int64_t pid = json_int(holder, "pid", 0);
 
+		search->has_pools |= json_object(holder, "slot_names") != NULL;
 		if (is_left(search, holder))
 			array_add(&search->left,
 				((struct presence){

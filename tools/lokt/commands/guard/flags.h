@@ -19,7 +19,7 @@ struct guard {
 	struct request request;
 	char label[LABEL_ROOM];
 	struct duty duty;
-	bool quiet, reenter, no_fork, exclusive;
+	bool quiet, reenter, no_fork;
 	/* The argv that runs the value of -c in a shell: $SHELL, "-c", the value, NULL. */
 	char *shell[4];
 	uint64_t refused; /* the exit code if the lock is held or frozen, or the wait times out */

@@ -19,9 +19,9 @@
  * or an errno. */
 int grace_prepare(struct duty *duty, struct request *request);
 
-/* Starts the process that renews the lease of --grace, takes that lease, and writes its slot numbers to `slots`. If
+/* Starts the process that renews the lease of --grace, takes that lease, and adds its slots to `slots`. If
  * duty::reentered is set, an ancestor has the lease already, so this only starts the process. Returns 0 or an errno. */
-int grace_take(struct duty *duty, struct request *request, bool quiet, char slots[SLOTS_TEXT]);
+int grace_take(struct duty *duty, struct request *request, bool quiet, cJSON *slots);
 
 /* Prints a message for an error of grace_take() that is specific to --grace. Returns false if `err` is an ordinary
  * refusal, which the caller must report. */

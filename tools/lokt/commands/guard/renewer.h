@@ -43,7 +43,7 @@ struct renewed_lease {
 
 struct renewer {
 	const struct mount *mount;
-	char name[NAME_MAX + 1]; /* the first of the lease's lock names */
+	char name[NAME_MAX + 1]; /* a name at which the label has no other lease */
 	char label[LABEL_ROOM];
 	int64_t ttl_ms;
 	/* True if the lease existed before this guard, which then renews it but never releases it. */

@@ -112,7 +112,7 @@ static int host_catch_up(const struct mount *mount, const struct request *reques
 	return cluster_catch_up(mount, request->names);
 }
 
-int sublease_take(struct duty *duty, char slots[SLOTS_TEXT])
+int sublease_take(struct duty *duty, cJSON *slots)
 {
 	struct renewer *renewer = &duty->renewer;
 	const char *names = duty->request->names;
@@ -122,13 +122,13 @@ int sublease_take(struct duty *duty, char slots[SLOTS_TEXT])
 		cluster_doubt_say(duty->mount, names, err);
 		return -1;
 	}
+	name_first(renewer->name, sizeof(renewer->name), names);
 	if (!reenter_find(duty, slots, true))
 		return 0;
 	renewer->mount = duty->mount;
 	renewer->borrowed = true;
 	renewer->token = duty->hold.token;
 	renewer->sent_ms = boot_ms();
-	name_first(renewer->name, sizeof(renewer->name), names);
 	err = sublease_renew(renewer);
 	if (err && sublease_look(renewer, &(struct renewed_lease){0}) == ESTALE)
 		return 0;

@@ -15,9 +15,9 @@
 #define SUBLEASE_LOOK_MS 100
 
 /* Finds the lease for --under-lease, renews it once, and starts the process that keeps renewing it. It then sets
- * duty::reentered, and writes the lease's slot numbers to `slots`. Returns 0 on success or if there is no such lease. On
+ * duty::reentered, and adds the job's slots to `slots`. Returns 0 on success or if there is no such lease. On
  * failure it returns an errno, or -1 after a message. */
-int sublease_take(struct duty *duty, char slots[SLOTS_TEXT]);
+int sublease_take(struct duty *duty, cJSON *slots);
 
 /* Checks in the lock's status that the lease still exists, and stores its TTL in `lease` if that has changed. Returns 0,
  * ESTALE if the lease has certainly ended, or another errno. */

@@ -1,0 +1,32 @@
+#!/usr/bin/env bash
+# suites: checked
+# Guards that hold and wait for named slots get through a restart of the daemon, and each still follows its own hold.
+. "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/guard-lib.sh" || exit 1
+
+# waiting COUNT: so many wait in the pool.
+waiting() {
+	[ "$(status board '.waiters | length')" = "$1" ]
+}
+
+lokt_start
+export LOKT_MOUNT=$M
+code 0 declare board --slots named --everyone
+code 0 declare board.usb0 --everyone
+code 0 declare board.usb1 --everyone
+guard board --grace 1m -- ./work board
+guard board.usb1 --ttl 1m -- ./work board.usb1
+"$LOKT" guard board -q -w 60 -- printenv LOKT_SLOT >slot &
+waiter=$!
+wait_until 5 waiting 1 || fail "nobody waits"
+
+lokt_kill
+lokt_start
+wait_until 10 waiting 1 || fail "the waiter has not come back"
+check "the first job runs" runs board
+code 0 unlock --force board.usb1
+returns board.usb1 137
+wait "$waiter" || fail "the waiter failed"
+same "the waiter's slot" usb1 "$(<slot)"
+check "the other job still runs" runs board
+finish board
