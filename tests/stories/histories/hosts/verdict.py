@@ -97,7 +97,10 @@ def judge(directory: Path) -> bool:
         logs = read_logs(directory, history)
         holds.unanswered(logs)
         holds.writes()
-        if not (holds.judged["waits"] and writes["OK"]):
+        if any(claim.pools for claim in history.opens):  # few requests are left for the plain queues
+            if not (any(claim.given for claim in holds.granted) and writes["OK"]):
+                raise Violation("no process has got a named slot, or none has written")
+        elif not (holds.judged["waits"] and writes["OK"]):
             raise Violation("no process has waited, or none has written")
     except Violation as violation:
         print(f"VIOLATION: {violation}")
