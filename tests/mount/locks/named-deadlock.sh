@@ -11,6 +11,11 @@ expect "open EDEADLK" "open:rw:$L/gpu@take=2" "open:rw:$L/gpu@take=2,timeout=20s
 expect "open EDEADLK" "open:rw:$L/gpu" "open:rw:$L/gpu.0@timeout=20s"
 expect "open EDEADLK" "open:rw:$L/gpu.1" "open:rw:$L/gpu@take=3,timeout=20s"
 
+# The descriptor of the file's only hold is known even if it was inherited.
+exec 9<>"$L/gpu"
+expect "open EDEADLK" "open:rw:$L/gpu.0@timeout=5s"
+exec 9>&-
+
 # The other holder has opened the same file.
 hold other gpu
 expect "open ETIMEDOUT" "open:rw:$L/gpu" "open:rw:$L/gpu.0@timeout=1s"
