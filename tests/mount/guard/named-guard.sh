@@ -45,7 +45,7 @@ gets "=usb1;_board=usb1" board --take 2 "${inner[@]}" board.usb1 --reenter -n
 gets "=usb0,usb2;_board=usb0,usb2" board --take 3 "${inner[@]}" board.usb2 --take 2 --reenter -n
 gets "=a;_board=usb0;_board_x=a" board+board-x "${inner[@]}" board-x --reenter
 gets "=usb1,usb2;_board=usb1,usb2" board "${inner[@]}" board --take 2 --reenter
-code 2 guard board.usb0 "${inner[@]}" board.usb0 -w 20 -- true
+code 2 guard board "${inner[@]}" board.usb0 -w 20 -- true
 told "give the inner guard --reenter"
 hold other board.usb1
 code 2 guard board "${inner[@]}" board.usb1 --reenter -n -- true
@@ -62,6 +62,26 @@ for names in "board board.usb0" "board.usb2 board"; do
 	code 0 wait board -w 20
 	check "the same hold for $names" grep -E '^([0-9]+) = \1$' "$T/tokens"
 done
+
+# ---- --latest: the mount forgets a stopped waiter, so guard itself must see that it was replaced ----
+# waiting COUNT: so many wait in the pool.
+waiting() {
+	[ "$(status board '.waiters | length')" = "$1" ]
+}
+hold other board.usb0
+"$LOKT" guard board.usb0 --latest -q -w 20 -- true &
+first=$!
+wait_until 5 waiting 1 || fail "nobody waits"
+kill -STOP "$first"
+wait_until 5 waiting 0 || fail "the stopped waiter stays"
+"$LOKT" guard board.usb0 --latest -q -w 20 -- true &
+second=$!
+wait_until 5 waiting 1 || fail "the later request does not wait"
+kill -CONT "$first"
+wait "$first" && ended=0 || ended=$?
+same "the exit code of the earlier request" 2 "$ended"
+let_go "$other"
+wait "$second" || fail "the later request has not run"
 
 # ---- freezes ----
 code 0 freeze board.usb0 1h --label smoke

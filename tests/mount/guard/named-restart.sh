@@ -14,14 +14,19 @@ export LOKT_MOUNT=$M
 code 0 declare board --slots named --everyone
 code 0 declare board.usb0 --everyone
 code 0 declare board.usb1 --everyone
-guard board --grace 1m -- ./work board
+mkfifo go
+# shellcheck disable=SC2016 # the job expands its own variables
+guard board --grace 1m -- sh -c '(read -r _ <go; "$0" guard board.usb0 --reenter -- touch inner) & exec ./work board' "$LOKT"
 guard board.usb1 --ttl 1m -- ./work board.usb1
 "$LOKT" guard board -q -w 60 -- printenv LOKT_SLOT >slot &
 waiter=$!
 wait_until 5 waiting 1 || fail "nobody waits"
 
 lokt_kill
+echo >go
+says board "cannot check the ancestor's hold"
 lokt_start
+check "an inner guard runs under the hold" wait_until 10 test -e inner
 wait_until 10 waiting 1 || fail "the waiter has not come back"
 check "the first job runs" runs board
 code 0 unlock --force board.usb1
