@@ -189,7 +189,10 @@ void judge_term(void)
 {
 	if (world.plan.term == TERM_OWN)
 		return;
-	seen.stopped = is_alive(COMMAND) || !world.processes[COMMAND].born;
+	/* A signal to guard alone cannot reach a command whose work ends at this very moment. */
+	const bool finishes = world.plan.term < TERM_GROUP && command_is_done();
+
+	seen.stopped = (is_alive(COMMAND) && !finishes) || !world.processes[COMMAND].born;
 	seen.stopped_late = !seen.stopped && !seen.dismissed;
 }
 

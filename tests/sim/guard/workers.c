@@ -80,6 +80,12 @@ static void worker_end(enum actor who)
 	}
 }
 
+bool command_is_done(void)
+{
+	return !job.ends_by[COMMAND] && !world.processes[COMMAND].stopped &&
+		world.now_ms >= job.ends_ms[COMMAND];
+}
+
 int64_t workers_run(void)
 {
 	int64_t next_ms = NO_TIME;

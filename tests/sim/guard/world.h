@@ -207,6 +207,9 @@ int64_t timer_due_ms(void);
 /* Starts and ends the job's processes when their time has come. Returns when the next one ends, or NO_TIME. */
 int64_t workers_run(void);
 
+/* Returns true if the command has finished its work by itself, even if workers_run() has yet to end it. */
+bool command_is_done(void);
+
 /* Sends a signal to guard's process group, as a terminal does. */
 void group_signal(int sig);
 
