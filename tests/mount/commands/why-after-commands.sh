@@ -36,8 +36,13 @@ ask_each() {
 ask_each why 2 0 0 2 2
 ask_each status 0 0 0 0 0
 ask_each last 3 0 3 64 64
-ask_each wait 0 0 0 1 1
-ask_each exists 3 3 3 1 1
+if [ -r "$LOKT_MOUNT/run/secret.pid" ]; then # only then does lokt know that it names a live process
+	ask_each wait 0 0 0 1 1
+	ask_each exists 3 3 3 1 1
+else
+	ask_each wait 0 0 0 0 1
+	ask_each exists 3 3 3 3 1
+fi
 ask_each stats 0 0 0 0 0
 ask_each jobs 0 0 3 64 64
 ask_each audit 0 0 0 0 0
