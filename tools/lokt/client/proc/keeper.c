@@ -16,7 +16,6 @@
 #include "base/json.h"
 #include "holder.h"
 #include "base/processes.h"
-#include "client/mount/name.h"
 #include "core/base/array.h"
 #include "core/base/spec.h"
 #include "process.h"
@@ -142,7 +141,7 @@ static void seen_add(struct keeper_search *search, int64_t pid, const char *path
 
 	strcpy(names, strrchr(path, '/') + 1);
 	names[strcspn(names, "@ ")] = '\0'; /* " (deleted)" may follow */
-	for (size_t i = 0; search->has_pools && name_is_group(names) && i < search->left.count; i++)
+	for (size_t i = 0; search->has_pools && i < search->left.count; i++)
 		if (is_by_other_name(&search->left.at[i], pid, names))
 			seen_note(search, pid, &search->left.at[i]);
 	for (const char *name; (name = strsep(&rest, "+"));) {
