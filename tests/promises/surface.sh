@@ -395,7 +395,7 @@ has "the log's end" "$(tail -n 1 "$S"/log.*.jsonl)" '"event":"stop"'
 if [ -d "$prefix/share" ]; then
 	for page in man1/lokt.1 man5/lokt.5 man8/loktfs.8; do ok "$page" compgen -G "$prefix/share/man/$page*"; done
 	for file in bash-completion/completions/{lokt,loktfs} zsh/site-functions/_lokt fish/vendor_completions.d/{lokt,loktfs}.fish \
-		doc/lokt/examples/{agents.sh,cron.sh,deploy.sh,gpus.py,leader.py,readers.pl}; do
+		doc/lokt/examples/{agents.sh,cron.sh,deploy.sh,leader.py,readers.pl}; do
 		ok "$file" test -e "$prefix/share/$file"
 	done
 	has "completion in bash" "$(PATH=$prefix/bin:$PATH bash -c '. "$1"; COMP_WORDS=(lokt g) COMP_CWORD=1
