@@ -68,6 +68,15 @@ def only_runs_count() -> None:
         sh(f"lokt jobs --trouble refused{n}", 3)
 
 
+def slots_are_named() -> None:
+    """The hold on a slot has ended with its host. The frozen slot and the leased ones are not handed out."""
+    for n in 1, 2:
+        same("the free slots", "e,f\n", sh(f"lokt guard board{n} --take 2 -w 30 --mount n -- printenv LOKT_SLOT"))
+        sh(f"lokt guard board{n} --take 3 -n -- true", 2)
+        sh(f"lokt unlock board{n} --owner pair")
+        same("a released slot", "b\n", sh(f"lokt guard board{n} -n -- printenv LOKT_SLOT"))
+
+
 def single() -> Outputs:
     want = unpack("single")
     with hosts.single("audit_max=512K"):
@@ -103,6 +112,7 @@ def cluster() -> Outputs:
             retries_work()
             if VISITORS:
                 only_runs_count()
+                slots_are_named()
             # The lease of --grace has outlived its host.
             sh("lokt guard long -n -- true", 2)
             sh("lokt unlock long --force --owner cron --mount n; lokt guard long -n -- true")

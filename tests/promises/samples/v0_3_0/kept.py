@@ -10,6 +10,7 @@ NOBODY = "setpriv --reuid=65534 --regid=65534 --clear-groups env HOME=/mnt/home"
 
 # The sample of version 4 of the rules also has retries, and those of versions 5 and 6 all that 0.5.0 and 0.6.0 add.
 # That of version 7 has visitors, which only use the lock of a watched job, and watches that max_jobs has refused.
+# It also has pools with named slots.
 VISITORS = os.environ.get("LOKT_SAMPLE") == "rules-7"
 MAX_JOBS = 48  # in that sample
 TROUBLE = VISITORS or os.environ.get("LOKT_SAMPLE") == "rules-6"
@@ -53,6 +54,10 @@ for name in visited leased reentered abandoned; do echo exit 5 >m/locks/${{name}
 echo outcome exit 0 >m/locks/visited{n}+beside{n}; lokt lock visited{n} 30d; ! cat m/locks/visited{n}@try
 lokt lock leased{n} 1h --overdue-after 399d; lokt unlock leased{n} --exit 6; lokt lock leased{n} 30d --overdue-after 399d
 lokt lock reentered{n} 30d; lokt lock reentered{n} 30d --overdue-after 399d --reenter""")
+        sh(f"""
+lokt declare board{n} --slots named --everyone; for slot in a b c d e f; do lokt declare board{n}.$slot --everyone; done
+lokt freeze board{n}.a 30d --reason smoke; lokt lock board{n}+with-board{n} 30d --take 2 --owner pair
+lokt lock board{n}.d 30d --owner one; lokt declare board{n}.d --remove""")
         fleet = " ".join(f"fleet-{i}" for i in range(MAX_JOBS) if n == 1)
         sh(f"{NOBODY} sh -ec 'for name in {fleet} refused{n}; do : <m/locks/$name@overdue=399d; done'")
 
@@ -79,7 +84,7 @@ def contents(point: str, outcomes: bool = True) -> dict[str, Any]:
     of_cooldown = "owner token every_ms" + (" exit signal" if outcomes else "")
     if RETRIES:
         of_cooldown += " attempt after_ms run_token"
-    leases = {f"{lock['name']} of {holder['owner']}": pick(holder, "uid token ttl_ms slots take slot slot_list names")
+    leases = {f"{lock['name']} of {holder['owner']}": pick(holder, "uid token ttl_ms slots take slot slot_list names" + (" slot_names" if VISITORS else ""))
               for lock in locks for holder in lock["holders"] if holder["kind"] == "lease"}
     cooldowns = {lock["name"]: pick(lock["cooldown"], of_cooldown) for lock in locks if lock.get("cooldown")}
     return {

@@ -21,7 +21,7 @@ CLUSTER_JOBS = [
     "guard open --slots 3 --take 2 --every 30d --mount b -- sleep 900",
     "guard unseen1 --every 30d --mount c -- true",
     "lock unseen2 30d --every 30d --wait --mount c",
-] + (["guard abandoned1 --mount b -- sleep 900"] if VISITORS else [])
+] + (["guard abandoned1 --mount b -- sleep 900", "guard board1 --mount b -- sleep 900"] if VISITORS else [])
 
 
 def expected(outcomes: bool = True) -> dict[str, Any]:
@@ -52,7 +52,8 @@ def checkpoint_force() -> None:
 def make_cluster() -> None:
     """Three hosts crash at once. The host c is stopped before, so it never sees its grants."""
     with etcd() as options, contextlib.ExitStack() as stack:
-        for host, point in ("a", "m"), ("b", "b"), ("c", "c"):
+        # The session of c must last until the crash, also on a busy machine.
+        for host, point in ("a", "m"), ("b", "b"), ("c,session_ttl=25s", "c"):
             stack.enter_context(hosts.host(options, f"host={host}" + (f",max_jobs={MAX_JOBS}" if VISITORS else ""), point))
         fill(1)
         sh("lokt lock unseen1 1h; lokt lock unseen2 1h")
@@ -70,6 +71,7 @@ def make_cluster() -> None:
             same(f"{name} is granted", True, bool(load(f"m/status/{name}.json")["cooldown"]))
         if VISITORS:
             same("a visitor holds", "abandoned1", load("m/status/abandoned1.json")["holder"].get("no_run_of"))
+            same("a job holds a slot", "open", load("m/status/board1.e.json")["holder"]["kind"])
         crash("m.state", "m", "b", stopped=stopped)
         sh("etcdctl --endpoints $CLIENT_URL snapshot save etcd.db")
     pack("cluster", want, "mnt/m.state mnt/etcd.db")
