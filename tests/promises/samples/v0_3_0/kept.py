@@ -84,7 +84,8 @@ def contents(point: str, outcomes: bool = True) -> dict[str, Any]:
     of_cooldown = "owner token every_ms" + (" exit signal" if outcomes else "")
     if RETRIES:
         of_cooldown += " attempt after_ms run_token"
-    leases = {f"{lock['name']} of {holder['owner']}": pick(holder, "uid token ttl_ms slots take slot slot_list names" + (" slot_names" if VISITORS else ""))
+    of_lease = "uid token ttl_ms slots take slot slot_list names" + (" slot_names" if VISITORS else "")
+    leases = {f"{lock['name']} of {holder['owner']}": pick(holder, of_lease)
               for lock in locks for holder in lock["holders"] if holder["kind"] == "lease"}
     cooldowns = {lock["name"]: pick(lock["cooldown"], of_cooldown) for lock in locks if lock.get("cooldown")}
     return {
