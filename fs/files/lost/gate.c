@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "core/rules/named_queue.h"
 #include "core/state/named.h"
 #include "fs/files/common/label.h"
 #include "lost_hold.h"
@@ -55,6 +56,18 @@ static uint32_t uid_of(const struct entrant *entrant)
 	return fuse_req_ctx(entrant->request->req)->uid;
 }
 
+/* Returns true if a freeze covers a request or the pool of one of its slots, or if too few slots are in service for it. */
+static bool is_frozen(const struct engine *engine, const struct spec *asked)
+{
+	struct spec spec = *asked;
+	char pools[SPEC_MAX + 1];
+	struct obstacle found;
+	const bool is_valid = named_complete(engine, &spec, pools) == OK;
+
+	return obstacle_freeze(engine, spec.names, spec.ignore, &found) ||
+		(is_valid && obstacle_service(engine, &spec, &found));
+}
+
 /* Returns true if the engine would answer a request without a new grant: either a freeze refuses the request, or the
  * request only renews a lease. */
 static bool needs_no_grant(const struct daemon *daemon, const struct entrant *entrant)
@@ -62,10 +75,8 @@ static bool needs_no_grant(const struct daemon *daemon, const struct entrant *en
 	const struct engine *engine = daemon->host.engine;
 	const struct spec *spec = entrant->spec;
 	const uint32_t uid = uid_of(entrant);
-	struct obstacle freeze;
 
-	return (!spec->frozen_wait &&
-		       obstacle_freeze(engine, spec->names, spec->ignore, &freeze)) ||
+	return (!spec->frozen_wait && is_frozen(engine, spec)) ||
 		(spec->reenter &&
 			engine_own_lease(engine, spec->names, uid, lease_label(daemon, spec, uid)));
 }

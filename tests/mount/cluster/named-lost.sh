@@ -61,6 +61,13 @@ for round in first restarted; do
 	wait_until 15 serving m || fail "it does not serve after the restart"
 done
 
+# A request that the pool would refuse does not wait for the lost slot.
+check "a freeze" eval 'echo 1h >"$M/freezes/db"'
+for spec in db.a port@take=3; do
+	take hopeless "$spec"
+	refused "$hopeless" EBUSY
+done
+
 # A request for any slot goes on once another host has the lost one.
 take next board
 parked board 1
