@@ -24,7 +24,7 @@ stored() {
 etcd_start 1
 host_start old session_ttl=1m
 LOKTFS=$NEW/loktfs host_start new session_ttl=1m
-check "declarations" touch new/declared/{board,board.a,board.b}
+check "declarations" touch new/declared/{board,board.a,board.b,job@slots=2}
 if shows '.cluster.rules < 7' >/dev/null; then
 	expect 'open EOPNOTSUPP' "open:wr+creat:$M/declared/db@slots=named"
 	mv new/declared/board new/declared/board@slots=named 2>said && fail "a lock has become a pool"

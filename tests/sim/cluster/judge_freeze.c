@@ -78,13 +78,15 @@ void freezes_judge_line(const struct record *line)
 		seen->until = 0;
 }
 
-/* Names are single letters. */
+/* Names are single letters, but for named slots. A freeze of one covers only a request that names it. */
 static bool covers(const struct seen *seen, const struct request *request)
 {
 	const char *pattern = seen->key.name;
 
 	if (strcmp(pattern, "@all") == 0 || strcmp(pattern, "*") == 0)
 		return true;
+	if (pattern[1] == '.')
+		return names_have(request->spec.names, pattern);
 	return (!pattern[1] || pattern[1] == '*') && strchr(request->spec.names, *pattern);
 }
 
@@ -111,6 +113,11 @@ static bool meets(const struct request *request, uint64_t token, bool opened)
 		if (stood(seen, token) && covers(seen, request) && opens(seen, request) == opened)
 			return true;
 	return false;
+}
+
+bool meets_freeze(const struct request *request, uint64_t token)
+{
+	return meets(request, token, false);
 }
 
 bool may_overtake(const struct request *granted, const struct request *waiter)
@@ -154,7 +161,8 @@ static void reason_check(const struct request *request, enum err err)
 
 void freezes_judge_outcome(const struct request *request, enum err err)
 {
-	must(err != ERR_FROZEN || ON_FILE(request) || meets(request, 0, false),
+	must(err != ERR_FROZEN || ON_FILE(request) || meets(request, 0, false) ||
+			named_is_refused(request),
 		"#%u is refused, but no freeze keeps it out", TICKET(request));
 	if (KIND(request) == EVENT_FREEZE && err == OK)
 		freeze_check(request);
