@@ -6,6 +6,7 @@
 
 #include "core/base/err.h"
 #include "core/base/list.h"
+#include "core/state/named.h"
 #include "fs/files/locks/hold_file.h"
 #include "fs/files/plain/plain.h"
 #include "holders.h"
@@ -79,13 +80,14 @@ static bool held(const struct daemon *daemon, const struct handle *handle, struc
 		spec_parse(inode->text, strlen(inode->text), &daemon->options.defaults, spec) == OK;
 }
 
-static bool names_meet(const char *names, const char *others)
+/* Returns true if two groups have a name in common. A pool with named slots does not count, since its name blocks nobody. */
+static bool names_meet(const struct engine *engine, const char *names, const char *others)
 {
 	char name[NAME_MAX_LEN + 1], other[NAME_MAX_LEN + 1];
 
 	while (names_next(&names, name))
 		for (const char *rest = others; names_next(&rest, other);)
-			if (strcmp(name, other) == 0)
+			if (strcmp(name, other) == 0 && !named_is_pool(engine, name))
 				return true;
 	return false;
 }
@@ -101,7 +103,8 @@ static void holds_check(const struct daemon *daemon)
 		if (!held(daemon, one, &a))
 			continue;
 		for (uint64_t rest = at; (other = handle_next(daemon, &rest));)
-			if (held(daemon, other, &b) && names_meet(a.names, b.names))
+			if (held(daemon, other, &b) &&
+				names_meet(daemon->host.engine, a.names, b.names))
 				CHECK((a.mode == MODE_SHARED && b.mode == MODE_SHARED) ||
 					(a.slots > 1 && a.slots == b.slots));
 	}
