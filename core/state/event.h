@@ -173,7 +173,7 @@ struct answer {
 	uint64_t id;
 	enum err err;
 	int record;
-	uint64_t token; /* filled in by the host, where that record is of a grant */
+	uint64_t token; /* filled in by the host, where that record is of a grant or a renewal */
 };
 
 #define EFFECTS_MAX 256
