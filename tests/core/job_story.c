@@ -406,6 +406,7 @@ static void an_impossible_record_is_refused(void)
 	static const char *const impossible[] = {"\"name\":\"b\"",
 		"\"name\":\"a\",\"overdue_ms\":1", "\"name\":\"b+c\",\"overdue_ms\":1",
 		"\"name\":\"b\",\"overdue_ms\":34560000001",
+		"\"name\":\"b\",\"overdue_ms\":1,\"wants_watch\":1",
 		"\"name\":\"b\",\"runs\":\"x\",\"ended\":\"release\"",
 		"\"name\":\"b\",\"runs\":\"sssssssssssssssss\",\"ended\":\"release\"",
 		"\"name\":\"b\",\"runs\":\"s\",\"ended\":\"thaw\""};

@@ -9,7 +9,7 @@
 /* A life in which an allocation fails now and then, one of the next few from each step on. */
 static struct world *scarce_life(uint64_t seed, int steps)
 {
-	struct life life = {.seed = seed, .named = seed > 4};
+	struct life life = {.seed = seed, .named = seed > 4 && seed < 9};
 	struct world *world = world_create();
 
 	memory_watch(world);
@@ -92,6 +92,31 @@ static void a_replay_of_any_life_fails_cleanly(void)
 		n++;
 	CHECK(n > 10);
 	world_destroy(w);
+}
+
+/* Replays the log of a world with each allocation failing in turn, and ends the world. */
+static void replay_each_way(struct world *w)
+{
+	long n = 1;
+
+	while (replay_all_with(&w->journal.text, n))
+		n++;
+	CHECK(n > 5);
+	world_destroy(w);
+}
+
+static void a_replay_of_named_slots_fails_cleanly(void)
+{
+	replay_each_way(scarce_life(5, 600));
+}
+
+static void a_replay_of_a_refused_watch_fails_cleanly(void)
+{
+	struct world *w = world_limited(LIMIT_JOBS, 1, 1);
+
+	opens(w, "alice", "a@overdue=1h");
+	opens(w, "alice", "b@overdue=1h");
+	replay_each_way(w);
 }
 
 /* Who waited before a restart, and has no place now, is told so; who was interrupted is not there to be
@@ -183,6 +208,8 @@ int main(void)
 	static const struct check_case cases[] = {
 		{"any life goes on with little memory", any_life_goes_on},
 		{"a replay of any life fails cleanly", a_replay_of_any_life_fails_cleanly},
+		{"so does one of named slots", a_replay_of_named_slots_fails_cleanly},
+		{"so does one of a refused watch", a_replay_of_a_refused_watch_fails_cleanly},
 		{"who cannot be put back is told", who_cannot_be_put_back},
 		{"who cannot be counted has nothing", who_cannot_be_counted},
 		{"a line is whole or none", a_line_is_whole_or_none},
