@@ -30,6 +30,8 @@ idiom_add examples/agents.sh "\$sh \$examples/agents.sh ada take main.c || exit"
 options=$("$MANUAL" block lokt.5 'true >$my') || fail "lokt(5) has no lease with options"
 lease=$("$MANUAL" block lokt.5 'echo 10m >$my') || fail "lokt(5) has no script with a lease"
 idiom_add tools/docs/lokt.5.md "($(sed 1d <<<"${lease/'echo 10m >$my'/$options}"))"
+# The guide first uses gpu as a numbered pool, and then declares it with named slots. Here the second pool is called card.
+idioms=("${idioms[@]/#lokt guard gpu -- /lokt guard card -- }")
 
 # Only the README and lokt(5) show a lease without a label, and in no recipe for a job.
 same "leases without a label" $'README.md\ntools/docs/lokt.5.md' \
@@ -146,6 +148,7 @@ same "files below the mount point" "" "$(ls -A "$M")"
 
 # Each gets to its job on a mount that grants. The log then tells which of them lock or create something.
 lokt_start
+touch "$M"/declared/{card@slots=named,card.0}
 takers=()
 for i in "${!idioms[@]}"; do
 	[[ ! ${idioms[i]} =~ ^(lokt|echo)\ renew ]] || continue # needs the hold of an earlier line
@@ -313,6 +316,7 @@ same "those that take something, and those with files alone" "81 30" "${#takers[
 # Everything is taken. Some are refused, and the others wait until the daemon stops.
 while read -r name; do
 	case $name in
+	declared/* | card.0) ;; # the lease on card has that slot
 	run/*) exec {fd}>"$M/$name" && flock "$fd" ;;
 	*) echo 1h >"$M/leases/$name@owner=test" ;;
 	esac || fail "cannot take $name"
