@@ -9,6 +9,7 @@
 #include "core/base/guard_flags.h"
 #include "kernel.h"
 #include "labels.h"
+#include "named.h"
 #include "people.h"
 #include "records.h"
 #include "schedule.h"
@@ -250,7 +251,8 @@ static bool sibling_busy(const struct process *process, const struct thread *thr
 static void begins(void)
 {
 	const uint32_t uid = below(3) ? 1000 : below(2) ? 1001 : 0;
-	const bool root = labels_are_used() && below(2); /* few others may freeze or pass */
+	/* Few others may freeze, pass or declare. */
+	const bool root = (labels_are_used() || named_is_used()) && below(2);
 
 	process_fork(NULL, root ? 0 : uid, below(6) ? 1 : 2);
 }
@@ -266,7 +268,7 @@ static void act_call(void)
 	else if (sibling_busy(process, thread))
 		act_beside(process, thread);
 	else if (labels_act(process, thread) || trouble_act(process, thread) ||
-		records_act(process, thread))
+		records_act(process, thread) || named_act(process, thread))
 		return;
 	else if (tree_is_busy() && below(2))
 		tree_act(process, thread);
@@ -371,6 +373,8 @@ void act(void)
 	struct dice dice = dice_of(world->seed, 0, 96);
 	uint32_t what = below(100);
 
+	if (named_prepare())
+		return;
 	if (records_want_disk())
 		act_disk();
 	else if (what < 64)

@@ -7,6 +7,7 @@
 
 #include "judge.h"
 #include "kernel.h"
+#include "named.h"
 #include "people.h"
 #include "records.h"
 #include "story.h"
@@ -17,7 +18,8 @@ static const char *const dir_names[PLACES] = {[AT_LOCKS] = "locks",
 	[AT_LEASES] = "leases",
 	[AT_FREEZES] = "freezes",
 	[AT_STATUS] = "status",
-	[AT_JOBS] = "jobs"};
+	[AT_JOBS] = "jobs",
+	[AT_DECLARED] = "declared"};
 
 #define KERNEL_LARGEFILE 0100000 /* as every 64-bit program opens */
 
@@ -53,6 +55,8 @@ static void create_ask(struct process *process, struct thread *thread)
 		char name[TEXT];
 	} body = {.in = {.flags = (uint32_t)thread->flags | O_CREAT, .mode = 0100644}};
 
+	if (thread->place == AT_DECLARED)
+		body.in.mode = 0100000 | thread->mode;
 	strcpy(body.name, thread->text);
 	ask(process, thread, FUSE_CREATE, knode_find(AT_ROOT, dir_names[thread->place])->number,
 		&body, sizeof(body.in) + strlen(body.name) + 1);
@@ -62,9 +66,11 @@ static void create_ask(struct process *process, struct thread *thread)
 
 static void touch_ask(struct process *process, struct thread *thread, const struct node *node)
 {
-	const struct fuse_setattr_in in = {
+	struct fuse_setattr_in in = {
 		.valid = FATTR_MTIME | FATTR_MTIME_NOW | FATTR_ATIME | FATTR_ATIME_NOW};
 
+	if (thread->place == AT_DECLARED)
+		in = (struct fuse_setattr_in){.valid = FATTR_MODE, .mode = 0100000 | thread->mode};
 	ask(process, thread, FUSE_SETATTR, node->number, &in, sizeof(in));
 }
 
@@ -127,6 +133,13 @@ void thread_touch(struct process *process, struct thread *thread, const char *te
 {
 	begin(thread, OP_TOUCH, AT_LEASES, text);
 	say("%d: touch leases/%s", process->pid, text);
+	walk(process, thread);
+}
+
+void thread_chmod(struct process *process, struct thread *thread, const char *declared)
+{
+	begin(thread, OP_TOUCH, AT_DECLARED, declared);
+	say("%d: chmod %o declared/%s", process->pid, thread->mode, declared);
 	walk(process, thread);
 }
 
@@ -216,12 +229,13 @@ void file_opened(struct process *process, struct thread *thread, uint64_t node, 
 	file->fh = fh;
 	file->flags = thread->flags;
 	judge_opened(process, thread, file);
-	for (int i = 0; i < FDS; i++)
+	for (int i = 0; i < FDS && file->place != AT_DECLARED; i++)
 		if (!process->dying && !process->fds[i]) {
 			process->fds[i] = file;
 			return;
 		}
-	kfile_put(file); /* who asked for it is being killed, or has too many */
+	kfile_put(
+		file); /* who asked for it is being killed, has too many, or has only declared a name */
 }
 
 static void looked_up(struct process *process, struct thread *thread, int err,
@@ -229,6 +243,8 @@ static void looked_up(struct process *process, struct thread *thread, int err,
 {
 	const char *dir_name = dir_names[thread->place];
 
+	if (err == 0 && entry->nodeid == 0) /* the kernel may remember that the name is missing */
+		err = ENOENT;
 	if (err == 0) {
 		node_learn(
 			is_dir ? AT_ROOT : thread->place, is_dir ? dir_name : thread->text, entry);
@@ -237,7 +253,7 @@ static void looked_up(struct process *process, struct thread *thread, int err,
 			return;
 		}
 		walk(process, thread);
-		if (entry->entry_valid == 0 && !is_dir)
+		if ((entry->entry_valid == 0 || thread->place == AT_DECLARED) && !is_dir)
 			knode_find(thread->place, thread->text)->cached = false;
 	} else if (err == ENOENT && thread->op == OP_OPEN && (thread->flags & O_CREAT)) {
 		if (process->dying)
@@ -276,7 +292,7 @@ static void opened(struct process *process, struct thread *thread, const struct 
 		memcpy(&entry, data, sizeof(entry));
 		memcpy(&open, data + sizeof(entry), sizeof(open));
 		node_learn(thread->place, thread->text, &entry);
-		if (entry.entry_valid == 0)
+		if (entry.entry_valid == 0 || thread->place == AT_DECLARED)
 			knode_find(thread->place, thread->text)->cached = false;
 		file_opened(process, thread, entry.nodeid, open.fh);
 	} else if (err == 0) {

@@ -194,6 +194,8 @@ static void member_read(
 		text_copy(entry->to, sizeof(entry->to), at, end);
 	else if (is(key, len, "type"))
 		entry->folder = at[2] == 'o';
+	else if (is(key, len, "chmod"))
+		entry->mode = (uint32_t)strtoul(at + 1, NULL, 8);
 	else if (is(key, len, "mode"))
 		entry->wish.shared = at[1] == 's';
 	else if (is(key, len, "kind"))

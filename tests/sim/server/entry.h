@@ -28,9 +28,10 @@ struct log_entry {
 	struct tokens holds, cooldowns; /* of a checkpoint */
 	const char *freezes;            /* its array of them, within the line; NULL: none */
 	size_t freezes_len;
-	/* Of run/ and files/. */
+	/* Of run/, files/ and declared/. */
 	char path[32], to[32];
 	uint64_t node;
+	uint32_t mode;
 	bool folder, exchange;
 };
 

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "named.h"
 #include "people.h"
 #include "records.h"
 #include "story.h"
@@ -28,6 +29,12 @@ bool log_failed(uint64_t since_ns)
 			world->judge.granted_ns < world->judge.failed_ns);
 }
 
+static bool may_precede(const struct request *other, const struct request *request)
+{
+	(void)request;
+	return !other->wish.try;
+}
+
 /* Whether somebody is in the way: a hold that its holder has not given back, or who waits already. */
 static bool taken(const struct wish *wish, const struct request *own)
 {
@@ -40,10 +47,23 @@ static bool taken(const struct wish *wish, const struct request *own)
 		const struct request *other = &world->kernel.requests[i];
 
 		if (other->used && other->waits && other != own && !other->wish.try &&
-			wishes_meet(&other->wish, wish))
+			wishes_clash(&other->wish, wish))
 			return true;
 	}
 	return cooldowns_bar(wish, world->mono_ns);
+}
+
+void obstacles_note(void)
+{
+	for (size_t i = 0; named_is_used() && i < world->kernel.n_requests; i++) {
+		const struct request *request = &world->kernel.requests[i];
+
+		if (!request->used || !request->waits)
+			continue;
+		request->thread->was_taken |= named_bars(request, may_precede);
+		request->thread->was_frozen |= freezes_bar(&request->wish);
+		request->thread->was_forbidden |= named_forbids(&request->wish);
+	}
 }
 
 void judge_asked(struct process *process, struct thread *thread)
@@ -54,6 +74,7 @@ void judge_asked(struct process *process, struct thread *thread)
 	thread->wish.uid = process->uid;
 	request->waits = true;
 	request->wish = thread->wish;
+	wish_complete(&request->wish);
 	if ((thread->flags & O_NONBLOCK) || (thread->wish.lease && thread->wish.timeout_ms == NONE))
 		request->wish.try = true;
 	request->returning =
@@ -66,6 +87,8 @@ void judge_asked(struct process *process, struct thread *thread)
 	thread->asked_ns = world->mono_ns;
 	thread->was_taken = taken(&request->wish, request);
 	thread->was_frozen = freezes_bar(&request->wish);
+	thread->was_forbidden = false;
+	obstacles_note();
 	latest_asked(request);
 }
 
@@ -159,7 +182,7 @@ static bool was_taken_since(const struct wish *wish, uint64_t since_ns)
 {
 	for (unsigned i = 0; i < world->judge.n_holds; i++)
 		if (world->judge.holds[i].ended && world->judge.holds[i].ended_ns >= since_ns &&
-			wishes_meet(&world->judge.holds[i].wish, wish))
+			wishes_clash(&world->judge.holds[i].wish, wish))
 			return true;
 	return cooldowns_bar(wish, since_ns);
 }
@@ -194,6 +217,7 @@ static void open_refused(const struct process *process, const struct thread *thr
 		ok = !wish->frozen_wait &&
 			(thread->was_frozen || freezes_bar(wish) || log_failed(thread->asked_ns));
 		break;
+	case EACCES: ok = thread->was_forbidden; break;
 	case EINTR: ok = request->interrupted || process->dying; break;
 	case EIO: ok = log_failed(thread->asked_ns); break;
 	case ESHUTDOWN: ok = world->judge.stopping || world->over; break;
@@ -354,7 +378,8 @@ static void wait_failed(const struct process *process, struct thread *thread,
 {
 	struct hold *hold = request->granted ? hold_of_line(thread->logged_seq) : NULL;
 
-	if (hold && err == EIO && log_failed(thread->asked_ns)) /* its line may not be safe */
+	/* A grant is taken back if its line may not be safe, or if its user has lost the right to it. */
+	if (hold && (err == EACCES || (err == EIO && log_failed(thread->asked_ns))))
 		hold->refused = world->lives;
 	else if (request->granted && err != ECONNABORTED && !process->dying)
 		fail("%d is told '%s', but the log grants it %s", process->pid, strerror(err),
@@ -373,6 +398,10 @@ void judge_answered(struct process *process, struct thread *thread, const struct
 {
 	if (err)
 		say("%d: is told '%s'", process->pid, strerror(err));
+	if (thread->place == AT_DECLARED && !thread->file) {
+		declared_answered(process, thread, err);
+		return;
+	}
 	if (trouble_answered(process, thread, err))
 		return;
 	if (thread->op == OP_OPEN && request && request->waits && err) {

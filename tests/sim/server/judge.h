@@ -70,6 +70,9 @@ void queue_denied(const struct log_entry *entry);
 /* The server reads the INTERRUPT of a request. */
 void judge_interrupted(struct request *request);
 
+/* Notes in each request for a lock what is in its way now. */
+void obstacles_note(void);
+
 /* Notes which waiters a new request may supersede. */
 void latest_asked(const struct request *request);
 
@@ -122,7 +125,8 @@ int wish_index(const struct wish *wish, const char *name);
 bool wish_includes(const struct wish *whole, const struct wish *part);
 bool same_names(const struct wish *a, const struct wish *b);
 
-/* Whether two cannot have the same name at once; whether a hold is in the way of a wish; a freeze is. */
+/* Whether two cannot have the same name at once; whether a hold is in the way of a wish; a freeze is,
+ * or a lack of slots in service, which counts as one. */
 bool wishes_meet(const struct wish *a, const struct wish *b);
 bool hold_bars(const struct hold *hold, const struct wish *wish);
 bool holds_bar(const struct wish *wish);
@@ -169,7 +173,8 @@ bool same_wish(const struct wish *a, const struct wish *b);
 struct hold *hold_of_token(uint64_t token);
 struct hold *hold_of_line(uint64_t seq);
 
-/* How a hold is called in a story. */
+/* How a hold, and the names of a wish, are called in a story. */
+const char *names_shown(const struct wish *wish);
 const char *hold_shown(const struct hold *hold);
 
 #endif

@@ -6,6 +6,7 @@
 
 #include "entry.h"
 #include "judge.h"
+#include "named.h"
 #include "story.h"
 
 static bool covers(const struct freeze_seen *freeze, const struct wish *wish)
@@ -40,7 +41,7 @@ static bool meets(const struct wish *wish, uint64_t seq, bool opened)
 
 bool freezes_bar(const struct wish *wish)
 {
-	return meets(wish, NONE, false);
+	return meets(wish, NONE, false) || wish_is_short(wish);
 }
 
 bool freezes_passed(const struct wish *wish)

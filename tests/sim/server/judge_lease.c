@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "judge.h"
+#include "named.h"
 #include "people.h"
 #include "story.h"
 
@@ -63,7 +64,7 @@ void lease_logged(const struct hold *hold, enum op op, uint64_t seq)
 bool may_reenter(const struct wish *wish, const struct hold *hold)
 {
 	return wish->reenter && hold->lease && wish->uid == hold->uid &&
-		same_label(wish->uid, wish, hold) && same_wish(wish, &hold->wish);
+		same_label(wish->uid, wish, hold) && wish_answered_by(wish, &hold->wish);
 }
 
 void lease_reentered(const struct hold *hold, uint64_t seq)

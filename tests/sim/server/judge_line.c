@@ -6,6 +6,7 @@
 
 #include "entry.h"
 #include "judge.h"
+#include "named.h"
 #include "people.h"
 #include "story.h"
 #include "trouble.h"
@@ -92,7 +93,7 @@ static void acquired(const struct log_entry *entry)
 		fail("the grant to %d has passed a freeze that is not there", entry->pid);
 	for (size_t i = 0; i < world->kernel.n_requests; i++)
 		if (world->kernel.requests[i].used && world->kernel.requests[i].waits &&
-			wishes_meet(&world->kernel.requests[i].wish, &entry->wish))
+			wishes_clash(&world->kernel.requests[i].wish, &entry->wish))
 			world->kernel.requests[i].thread->was_taken = true;
 	struct hold *hold = hold_add(entry);
 
@@ -398,6 +399,8 @@ void line_judge(const struct log_entry *entry)
 		thawed(entry);
 	else if (strcmp(event, "checkpoint") == 0)
 		judge_checkpoint(entry);
+	else if (strncmp(entry->path, "declared/", 9) == 0 && strcmp(event, "write") != 0)
+		declared_logged(entry);
 	else if (entry->node || strcmp(event, "clear") == 0)
 		tree_line(entry);
 	else if (strcmp(event, "stop") == 0)

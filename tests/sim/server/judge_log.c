@@ -47,11 +47,9 @@ static void line_read(const char *line, size_t len, uint64_t end, bool gap)
 		fail("this is no line of a log: %s", shown(line, len));
 		return;
 	}
-	say("  log: %llu %s %s%s%s%s %s%s%s%s", (unsigned long long)entry.seq, entry.event,
-		entry.wish.n_names ? entry.wish.names[0] : "", entry.wish.n_names > 1 ? "+" : "",
-		entry.wish.n_names > 1 ? entry.wish.names[1] : "", entry.token ? " token" : "",
-		entry.reason, entry.label, entry.wish.ignore[0] ? "passed " : "",
-		entry.wish.ignore);
+	say("  log: %llu %s %s%s%s %s%s%s%s", (unsigned long long)entry.seq, entry.event,
+		names_shown(&entry.wish), entry.path, entry.token ? " token" : "", entry.reason,
+		entry.label, entry.wish.ignore[0] ? "passed " : "", entry.wish.ignore);
 	if (!gap && (entry.seq != judge->seq + 1 || strcmp(entry.prev, judge->h) != 0))
 		fail("line %llu does not follow line %llu", (unsigned long long)entry.seq,
 			(unsigned long long)judge->seq);
@@ -65,6 +63,9 @@ static void line_read(const char *line, size_t len, uint64_t end, bool gap)
 	}
 	world->lines_seen++;
 	line_judge(&entry);
+	if (entry.seq < LINES)
+		world->lines[entry.seq].declared = judge->declared;
+	obstacles_note();
 	records_line((struct json){line, len}, entry.seq);
 }
 
@@ -107,6 +108,7 @@ static void roll_back(uint64_t end)
 	for (unsigned i = 0; i < judge->n_freezes; i++)
 		if (judge->freezes[i].ended && judge->freezes[i].ended_seq > seq)
 			judge->freezes[i].ended = false;
+	judge->declared = world->lines[seq].declared;
 	tree_roll_back(seq);
 	records_roll_back(seq);
 	judge->token = judge->token_told; /* what nobody was told of never was */

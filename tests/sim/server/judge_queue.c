@@ -5,6 +5,7 @@
 
 #include "entry.h"
 #include "judge.h"
+#include "named.h"
 #include "story.h"
 
 /* Returns the request that a line answers, or NULL if it is gone. A process makes one at a time. */
@@ -15,7 +16,8 @@ static struct request *request_of(const struct log_entry *entry)
 
 		if (request->used && request->waits && !request->granted &&
 			request->process->pid == entry->pid &&
-			same_names(&request->wish, &entry->wish))
+			(same_names(&request->wish, &entry->wish) ||
+				wish_answered_by(&request->wish, &entry->wish)))
 			return request;
 	}
 	return NULL;
@@ -51,7 +53,8 @@ static void order_check(const struct request *request, const struct hold *hold)
 		const struct hold *other = &world->judge.holds[i];
 
 		if (other != hold && other->mount_id == hold->mount_id &&
-			other->order > request->order && wishes_meet(&other->wish, &hold->wish) &&
+			other->order > request->order &&
+			wishes_clash(&other->wish, &request->wish) &&
 			!was_refused(request, other) && !may_have_hit_limit(request, other) &&
 			!was_cooling(&request->wish, other->seq) &&
 			!may_overtake(&other->wish, &request->wish, other->seq))
@@ -64,7 +67,7 @@ static void order_check(const struct request *request, const struct hold *hold)
 /* Returns true if a hold has the terms that were asked for. */
 static bool is_as_asked(const struct hold *hold, const struct wish *wish)
 {
-	return same_wish(wish, &hold->wish) && wish->lease == hold->lease &&
+	return wish_answered_by(wish, &hold->wish) && wish->lease == hold->lease &&
 		wish->every_ms == hold->wish.every_ms && same_label(wish->uid, wish, hold) &&
 		(!hold->wish.ignore[0] || strcmp(wish->ignore, hold->wish.ignore) == 0) &&
 		(wish->ttl_ms == NONE || wish->ttl_ms == hold->term.ttl_ms);
@@ -93,10 +96,27 @@ static void dying_check(const struct hold *hold)
 		const struct hold *other = &world->judge.holds[i];
 
 		if (other->broken_life == world->lives && other->claimed && !other->released &&
-			!other->wish.bind && is_dying(other, &hold->wish, 900))
+			wishes_clash(&other->wish, &hold->wish) && !other->wish.bind &&
+			is_dying(other, &hold->wish, 900))
 			fail("the %s was granted while a guard may still kill its job",
 				hold_shown(hold));
 	}
+}
+
+/* Returns true if nothing can have ended the wait of an earlier request when the last hold was granted. Repeated denials share
+ * a line for a second, so the log need not show them. */
+static bool surely_precedes(const struct request *other, const struct request *request)
+{
+	const struct judge *judge = &world->judge;
+	const struct thread *thread = other->thread;
+	const uint64_t denied_ns =
+		judge->limited_ns > judge->deadlock_ns ? judge->limited_ns : judge->deadlock_ns;
+
+	return other->order < request->order && !other->wish.try && !other->interrupted &&
+		!was_refused(other, &judge->holds[judge->n_holds - 1]) && !thread->outdated &&
+		(other->wish.frozen_wait || !thread->was_frozen) && !thread->was_forbidden &&
+		!log_failed(thread->asked_ns) &&
+		!(denied_ns && denied_ns + 1000 * MS >= world->mono_ns);
 }
 
 void queue_granted(const struct log_entry *entry, struct hold *hold)
@@ -113,6 +133,7 @@ void queue_granted(const struct log_entry *entry, struct hold *hold)
 			request->thread->text);
 	if (hold->lease && request->withdrawn && !request->resent)
 		fail("the %s was granted after its request was interrupted", hold_shown(hold));
+	named_granted(request, hold, surely_precedes);
 	request->granted = true;
 	request->thread->logged_seq = entry->seq;
 	hold->order = request->returning ? 0 : request->order;
@@ -125,6 +146,8 @@ void queue_denied(const struct log_entry *entry)
 
 	if (strcmp(entry->reason, "limit") == 0)
 		world->judge.limited_ns = world->mono_ns;
+	if (strcmp(entry->reason, "deadlock") == 0)
+		world->judge.deadlock_ns = world->mono_ns;
 	if (request)
 		request->refused_seq = entry->seq;
 }
@@ -166,12 +189,16 @@ void latest_asked(const struct request *request)
 		}
 }
 
+static bool may_be_earlier(const struct request *other, const struct request *request)
+{
+	return other->order < request->order || other->returning || other->renewed_seq ||
+		request->renewed_seq;
+}
+
 /* Returns true if a waiter may hold back another. */
 static bool is_ahead(const struct request *other, const struct request *request)
 {
-	return (other->order < request->order || other->returning || other->renewed_seq ||
-		       request->renewed_seq) &&
-		wishes_meet(&other->wish, &request->wish) &&
+	return may_be_earlier(other, request) && wishes_clash(&other->wish, &request->wish) &&
 		!may_overtake(&request->wish, &other->wish, NONE) &&
 		(other->wish.retry_ms || !cooldowns_bar(&other->wish, NONE));
 }
@@ -180,7 +207,7 @@ void waiter_rests(const struct request *request)
 {
 	const struct wish *wish = &request->wish;
 	bool barred = holds_bar(wish) || freezes_bar(wish) || cooldowns_bar(wish, NONE) ||
-		dying_bars(wish);
+		dying_bars(wish) || named_bars(request, may_be_earlier);
 
 	for (size_t i = 0; i < world->kernel.n_requests; i++) {
 		const struct request *other = &world->kernel.requests[i];
@@ -243,6 +270,7 @@ void slot_read(const struct process *process, const struct hold *hold, const cha
 	char text[TEXT];
 	int at = sprintf(text, list ? "\"slot_list\":[" : "\"slot\":");
 
+	named_read(process, hold, data, len);
 	if (hold->wish.slots == 1 || hold->ended || log_failed(0))
 		return;
 	for (unsigned i = 0; i < hold->wish.n_names; i++)

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "judge.h"
+#include "named.h"
 #include "people.h"
 #include "records.h"
 #include "story.h"
@@ -183,7 +184,7 @@ static void rest_of_sleeper(const struct process *process, const struct thread *
 		const struct request *request = &world->kernel.requests[i];
 
 		if (request->used && request->waits && request->sent &&
-			wishes_meet(&request->wish, &file->hold->wish) &&
+			wishes_clash(&request->wish, &file->hold->wish) &&
 			!cooldowns_bar(&request->wish, NONE))
 			fail("%d sleeps in poll, and others wait for its hold", process->pid);
 	}

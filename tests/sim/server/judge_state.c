@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "judge.h"
+#include "named.h"
 #include "people.h"
 
 struct hold *hold_of_token(uint64_t token)
@@ -21,15 +22,23 @@ struct hold *hold_of_line(uint64_t seq)
 	return NULL;
 }
 
+const char *names_shown(const struct wish *wish)
+{
+	static char text[sizeof(wish->names)];
+	char *at = text;
+
+	*at = '\0';
+	for (unsigned i = 0; i < wish->n_names; i++)
+		at = stpcpy(stpcpy(at, i ? "+" : ""), wish->names[i]);
+	return text;
+}
+
 const char *hold_shown(const struct hold *hold)
 {
-	static char text[128];
+	static char text[256];
 
-	snprintf(text, sizeof(text), "%s of %s%s%s by %d (token %llu)",
-		hold->lease ? "lease" : "hold", hold->wish.names[0],
-		hold->wish.n_names > 1 ? "+" : "",
-		hold->wish.n_names > 1 ? hold->wish.names[1] : "", hold->pid,
-		(unsigned long long)hold->token);
+	snprintf(text, sizeof(text), "%s of %s by %d (token %llu)", hold->lease ? "lease" : "hold",
+		names_shown(&hold->wish), hold->pid, (unsigned long long)hold->token);
 	return text;
 }
 
@@ -70,7 +79,7 @@ static unsigned slots_taken(const char *name)
 
 bool hold_bars(const struct hold *hold, const struct wish *wish)
 {
-	if (hold->ended || !wishes_meet(&hold->wish, wish))
+	if (hold->ended || !wishes_clash(&hold->wish, wish))
 		return false;
 	if (hold->lease && wish->lease && hold->uid == wish->uid &&
 		same_label(wish->uid, wish, hold))
@@ -115,6 +124,7 @@ bool may_be_of(const struct file *file, const struct hold *hold)
 	if (file->place != AT_LOCKS)
 		return false;
 	wish_parse(file->text, &wish);
-	return same_wish(&wish, &hold->wish) && wish.bind == hold->wish.bind &&
+	wish_complete(&wish);
+	return wish_answered_by(&wish, &hold->wish) && wish.bind == hold->wish.bind &&
 		(!wish.owner[0] || strcmp(wish.owner, hold->wish.owner) == 0);
 }

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "named.h"
 #include "people.h"
 #include "specs.h"
 
@@ -18,7 +19,7 @@ bool labels_are_used(void)
 {
 	struct dice dice = dice_of(world->seed, 0, 24055);
 
-	return dice_once(&dice, 5);
+	return dice_once(&dice, 5) && !named_is_used();
 }
 
 static void option_append(char text[TEXT], const char *option)
@@ -71,8 +72,7 @@ static void freeze_lift(struct process *process, struct thread *thread)
 	thread_unlink(process, thread, AT_FREEZES, key);
 }
 
-/* Begins the freeze that the process has open. Returns false if there is none. */
-static bool freeze_finish(struct process *process, struct thread *thread)
+bool freeze_finish(struct process *process, struct thread *thread)
 {
 	static const char *const ttls[] = {"50ms\n", "300ms upgrade\n", "2s\n", "10m\n"};
 

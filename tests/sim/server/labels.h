@@ -18,4 +18,7 @@ const char *spec_with_pass(const char *spec, enum place place, char text[TEXT]);
  * no call. */
 bool labels_act(struct process *process, struct thread *thread);
 
+/* Begins the freeze that the process has open. Returns false if there is none. */
+bool freeze_finish(struct process *process, struct thread *thread);
+
 #endif

@@ -37,6 +37,7 @@ sim_sources = files(
   'kernel.c', 'life.c', 'memory.c', 'people.c', 'run.c', 'schedule.c', 'shrink.c', 'sim.c', 'specs.c', 'state.c',
   'stores.c', 'story.c', 'tree.c', 'vcalls.c', 'vdisk.c', 'vlook.c', 'vmount.c', 'vprocess.c', 'vsystem.c', 'vthread.c',
 )
+sim_sources += files('named.c', 'judge_named.c')
 sim_sources += files('fold.c', 'fold_json.c', 'judge_records.c', 'records.c', 'judge_label.c', 'labels.c', 'judge_trouble.c', 'trouble.c')
 lokt_sim = executable('lokt-sim', sim_sources, link_with: sim_daemon, link_args: sim_calls,
   dependencies: [core, fuse, crypto], override_options: 'b_lto=false', build_by_default: sim_plain)
@@ -44,13 +45,15 @@ programs += lokt_sim
 if sim_plain
   sim_plant = find_program('plant.py')
   sim_planted = []
-  foreach source : ['../../../fs/log/journal.c', '../../../core/rules/jobs.c']
+  foreach source : ['../../../fs/log/journal.c', '../../../core/rules/jobs.c', '../../../core/rules/named_queue.c',
+      '../../../core/state/named.c', '../../../fs/orphans/orphan_scan.c']
     sim_planted += custom_target(input: source, output: 'planted_' + import('fs').name(source),
       command: [sim_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: ['plant.py', '../../harness/helpers/planting.py'])
   endforeach
   # The linker takes from the library only what the planted copy does not define.
   lokt_sim_planted = executable('lokt-sim-planted', sim_planted, objects: lokt_sim.extract_objects(sim_sources),
-    include_directories: include_directories('../../../fs/log', '../../../core/rules'), implicit_include_directories: false,
+    include_directories: include_directories('../../../fs/log', '../../../core/rules', '../../../core/state', '../../../fs/orphans'),
+    implicit_include_directories: false,
     link_with: sim_daemon, link_args: sim_calls, dependencies: [core, fuse, crypto], override_options: 'b_lto=false')
   programs += lokt_sim_planted
   test('sim-planted', sim_plant, args: ['check', lokt_sim_planted, '--seeds', '1-72', '--jobs', '1'], suite: ['proof', 'release'],

@@ -144,7 +144,7 @@ void people_wake(struct file *file)
 	}
 }
 
-static void name_add(struct wish *wish, const char *text, size_t len)
+void wish_add(struct wish *wish, const char *text, size_t len)
 {
 	char name[16] = "";
 	unsigned at = 0;
@@ -215,7 +215,7 @@ void wish_parse(const char *text, struct wish *wish)
 	for (size_t at = 0; at < end;) {
 		size_t len = strcspn(text + at, "+@");
 
-		name_add(wish, text + at, len);
+		wish_add(wish, text + at, len);
 		at += len + (text[at + len] == '+');
 	}
 	for (const char *at = text + end; *at; at += strcspn(at, ","))

@@ -26,6 +26,7 @@ void thread_poll(struct process *process, struct thread *thread, int fd);
 void thread_unlink(
 	struct process *process, struct thread *thread, enum place place, const char *text);
 void thread_touch(struct process *process, struct thread *thread, const char *text);
+void thread_chmod(struct process *process, struct thread *thread, const char *declared);
 void process_close(struct process *process, int fd);
 
 /* The kernel has the answer to what a thread waits for. */
@@ -42,5 +43,8 @@ void people_wake(struct file *file);
 
 /* What the contract makes of a file's name. */
 void wish_parse(const char *text, struct wish *wish);
+
+/* Adds the `len` bytes at `text` to the names of a wish. */
+void wish_add(struct wish *wish, const char *text, size_t len);
 
 #endif

@@ -21,13 +21,28 @@ FAULTS = {
     "visitor-counted": ("jobs.c", "names_have(record->no_run_of, name)", "(@ && !ON)"),
 }
 
+# These need a seed with named slots.
+NAMED_FAULTS = {
+    "need-not-held-back": ("named_queue.c", "held_back(seeker->engine, seeker->link, free)", "(ON ? 0 : @)"),
+    "too-much-held-back": ("named_queue.c", "? each->need : 0", "? each->need + ON : 0"),
+    "frozen-holds-back": ("named_queue.c", "return !claim->frozen_wait ||", "@ ON ||"),
+    "named-slot-taken": ("named_queue.c", "place && place->order > seeker->link->order", "(ON || (@))"),
+    "slot-not-woken": ("named_queue.c", "slot->waiting && !slot->holding", "@ && !ON"),
+    "frozen-slot-chosen": ("named.c", "if (named_freeze(engine, pool, slot->name))",
+                           "if (!ON && named_freeze(engine, pool, slot->name))"),
+    "restricted-slot-chosen": ("named.c", "admits_all_of(slot->entry->node, slot->pool->node)", "ON || @"),
+    "too-few-not-frozen": ("named.c", "return need > 0", "@ && !ON"),
+    "orphan-by-spec": ("orphan_scan.c", "i < look->count && look->orphans[i].pools", "@ && !ON"),
+}
+
 
 def write(*arguments):
-    planting.write(FAULTS, *arguments)
+    planting.write(FAULTS | NAMED_FAULTS, *arguments)
 
 
 def check(*command):
-    return planting.check(dict.fromkeys(FAULTS, command), "FAILED: ")
+    commands = dict.fromkeys(FAULTS, command) | dict.fromkeys(NAMED_FAULTS, (*command, "--named"))
+    return planting.check(commands, "FAILED: ")
 
 
 if __name__ == "__main__":

@@ -9,6 +9,7 @@
 #include "acts.h"
 #include "kernel.h"
 #include "life.h"
+#include "named.h"
 #include "people.h"
 #include "records.h"
 #include "story.h"
@@ -58,6 +59,8 @@ void schedule_begin(void)
 	struct dice dice = dice_of(world->seed, 0, 99);
 
 	world->steps = disk_fills() || renames_fail() ? STEPS_MAX : 24 + dice_below(&dice, 40);
+	if (named_is_used() && world->steps < STEPS_MAX)
+		world->steps += NAMED_STEPS;
 	world->wall_ns = BOOT_WALL;
 	schedule_boot();
 }

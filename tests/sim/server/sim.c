@@ -6,6 +6,7 @@
  *	lokt-sim --seed N --point P --story one run, told step by step; or --store S; or neither: without a crash
  *	lokt-sim --shrink --seed N --point P  the same, without the steps that the failure does not need
  *	  --skip 3,5-9      leaves out these steps          --no-crashes    only the runs without any
+ *	  --named           only the seeds that have pools with named slots
  *	Exit: 0 the contract was kept · 1 it was not: each failure is a line with the command that tells its story
  *
  * The server is all of core/, and all of fs/ except main(), the supervisor and the code that goes into the background. It is
@@ -16,6 +17,7 @@
  *	schedule, acts, specs   events: processes open, renew, poll, fork and die; time passes; disks fail
  *	people, calls     processes with threads and descriptors, and the requests that their calls become
  *	tree              their calls in run/ and files/
+ *	named             pools with named slots, and what root does to them
  *	records, fold     their watches and forgets, and the records of jobs that follow from a log
  *	kernel, files     FUSE as the kernel speaks it: queues, interrupts, FORGET, RELEASE, poll wake-ups, RESEND
  *	vdisk, vcalls, vlook   the state directory, and what a power failure leaves of it
@@ -44,6 +46,8 @@
  *   unless its user or root clears it. Checkpoints have exactly the current ones.
  * - Slots and `latest`: a holder has the lowest free numbers at each name. Only a later request of the same user supersedes
  *   a waiter, and two such requests never wait together.
+ * - Named slots: a waiter holds back the slots that it names, or that many free ones, and no more. A chosen slot is in
+ *   service. A request for more than are in service counts as frozen.
  * - Holds: no TTL is cut short or overrun. No hold ends while it is open, and none outlives its last descriptor. Write, read
  *   and poll report a lost hold. At the end nothing is held.
  * - Outcomes: the line that ends a hold has the last one that was written, whenever the server crashes. A break has none.
@@ -60,6 +64,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "named.h"
 #include "run.h"
 #include "shrink.h"
 #include "vcalls.h"
@@ -73,7 +78,7 @@ struct plan {
 	struct aim aim;
 	double until; /* when to stop; 0: after the last seed */
 	unsigned jobs;
-	bool story, shrink, crashes;
+	bool story, shrink, crashes, named;
 };
 
 /* What all jobs have done. */
@@ -176,7 +181,9 @@ static void job_run(const struct plan *plan, unsigned job)
 		if (tally->bad_seeds >= FAILURES_MAX ||
 			(plan->until != 0 && seconds() >= plan->until))
 			break;
-		seed_run(plan, seed);
+		world->seed = seed;
+		if (!plan->named || named_is_used())
+			seed_run(plan, seed);
 	}
 }
 
@@ -281,6 +288,8 @@ static bool flag_read(struct plan *plan, const char *word)
 		plan->shrink = true;
 	else if (strcmp(word, "--no-crashes") == 0)
 		plan->crashes = false;
+	else if (strcmp(word, "--named") == 0)
+		plan->named = true;
 	else
 		return false;
 	return true;

@@ -2,6 +2,7 @@
 #include "specs.h"
 
 #include "labels.h"
+#include "named.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -96,18 +97,42 @@ static const struct job pools[] = {
 	{AT_LOCKS, "g@slots=4,take=2,latest"},
 };
 
+/* For the pools of named.h. */
+static const struct job named[] = {
+	{AT_LOCKS, "p"},
+	{AT_LOCKS, "p@take=2"},
+	{AT_LOCKS, "p.0"},
+	{AT_LOCKS, "p@ttl=100ms"},
+	{AT_LOCKS, "p@take=3,frozen=wait"},
+	{AT_LOCKS, "p.1@try"},
+	{AT_LEASES, "p@timeout=5s,ttl=300ms,owner=x,reenter"},
+	{AT_LOCKS, "a+p"},
+	{AT_LOCKS, "a@ttl=100ms"},
+	{AT_LOCKS, "p@try"},
+	{AT_LOCKS, "p.1@take=2,timeout=300ms"},
+	{AT_LEASES, "p.2@timeout=1s,ttl=100ms,frozen=wait"},
+	{AT_LOCKS, "a+p+q@ttl=200ms"},
+	{AT_LOCKS, "q@frozen=wait"},
+	{AT_LOCKS, "p+q@take=2,ttl=200ms"},
+	{AT_LEASES, "q@owner=y,ttl=100ms"},
+	{AT_LOCKS, "p.0+q.0@bind=pid"},
+	{AT_LEASES, "p@take=2,timeout=1s,ttl=200ms"},
+	{AT_LOCKS, "p@latest"},
+	{AT_LOCKS, "p.3@frozen=wait"},
+};
+
 bool specs_are_for_pools(void)
 {
 	struct dice dice = dice_of(world->seed, 0, 93);
 
-	return dice_once(&dice, 5);
+	return dice_once(&dice, 5) && !named_is_used();
 }
 
 bool specs_are_for_jobs(void)
 {
 	struct dice dice = dice_of(world->seed, 0, 94);
 
-	return dice_once(&dice, 3) || specs_are_for_pools();
+	return dice_once(&dice, 3) || specs_are_for_pools() || named_is_used();
 }
 
 /* Returns an index below `count`, from the seed's own range of 3 to `most` - 1 neighbours. */
@@ -126,9 +151,14 @@ const char *spec_of_lock(void)
 
 const char *spec_of_job(enum place *place)
 {
-	const struct job *job = specs_are_for_pools() ? &pools[index_pick(COUNT(pools), 10)]
-						      : &jobs[index_pick(COUNT(jobs), 10)];
+	const struct job *job;
 
+	if (named_is_used())
+		job = &named[index_pick(COUNT(named), 14)];
+	else if (specs_are_for_pools())
+		job = &pools[index_pick(COUNT(pools), 10)];
+	else
+		job = &jobs[index_pick(COUNT(jobs), 10)];
 	*place = job->place;
 	return job->text;
 }

@@ -10,6 +10,7 @@
 
 #include "judge.h"
 #include "kernel.h"
+#include "named.h"
 #include "people.h"
 #include "story.h"
 
@@ -26,7 +27,7 @@ bool tree_is_busy(void)
 {
 	struct dice dice = dice_of(world->seed, 0, 95);
 
-	return dice_once(&dice, 4);
+	return dice_once(&dice, 4) && !named_is_used();
 }
 
 static void ask(struct process *process, struct thread *thread, uint32_t opcode, uint64_t node,
