@@ -56,19 +56,22 @@ static uint32_t uid_of(const struct entrant *entrant)
 	return fuse_req_ctx(entrant->request->req)->uid;
 }
 
-/* Returns true if a freeze covers a request or the pool of one of its slots, or if too few slots are in service for it. */
-static bool is_frozen(const struct engine *engine, const struct spec *asked)
+/* Returns true if the engine would refuse a request whoever has its locks: its options do not suit its names, or it is
+ * frozen and does not wait for the thaw. */
+static bool is_refused(const struct engine *engine, const struct spec *asked)
 {
 	struct spec spec = *asked;
 	char pools[SPEC_MAX + 1];
 	struct obstacle found;
-	const bool is_valid = named_complete(engine, &spec, pools) == OK;
 
-	return obstacle_freeze(engine, spec.names, spec.ignore, &found) ||
-		(is_valid && obstacle_service(engine, &spec, &found));
+	if (named_complete(engine, &spec, pools) != OK)
+		return true;
+	return !spec.frozen_wait &&
+		(obstacle_freeze(engine, spec.names, spec.ignore, &found) ||
+			obstacle_service(engine, &spec, &found));
 }
 
-/* Returns true if the engine would answer a request without a new grant: either a freeze refuses the request, or the
+/* Returns true if the engine would answer a request without a new grant: either it refuses the request, or the
  * request only renews a lease. */
 static bool needs_no_grant(const struct daemon *daemon, const struct entrant *entrant)
 {
@@ -76,7 +79,7 @@ static bool needs_no_grant(const struct daemon *daemon, const struct entrant *en
 	const struct spec *spec = entrant->spec;
 	const uint32_t uid = uid_of(entrant);
 
-	return (!spec->frozen_wait && is_frozen(engine, spec)) ||
+	return is_refused(engine, spec) ||
 		(spec->reenter &&
 			engine_own_lease(engine, spec->names, uid, lease_label(daemon, spec, uid)));
 }
@@ -89,7 +92,8 @@ static bool is_blocked(
 	return lost_hold_find(daemon, rival, &lost) && !needs_no_grant(daemon, entrant);
 }
 
-/* Returns true if a pool chooses slots for a request. Any grant or release may then change which ones it would get. */
+/* Returns true if a pool chooses slots for a request. Any grant, release, freeze or declaration may then change which ones
+ * it would get. */
 static bool gets_any_slot(const struct daemon *daemon, const struct spec *spec)
 {
 	char name[NAME_MAX_LEN + 1];

@@ -47,10 +47,15 @@ uint64_t parking_deadline(const struct daemon *daemon)
 	return timers_next(&daemon->parking.timers);
 }
 
-/* Returns a number that grows with each grant and with each end of a hold. It is never 0. */
+/* Returns a number that grows when a hold or a freeze begins or ends, and with each change in declared/. It is never 0. */
 static uint64_t turns_of(const struct engine *engine)
 {
-	return (2 * engine_counters(engine)->grants - engine_totals(engine).holders) * 2 + 1;
+	const struct counters *counters = engine_counters(engine);
+	const struct totals totals = engine_totals(engine);
+	const uint64_t holds = 2 * counters->grants - totals.holders,
+		       freezes = 2 * counters->freezes - totals.freezes;
+
+	return (holds + freezes + engine_redeclared(engine)) * 2 + 1;
 }
 
 void parking_watch(struct daemon *daemon)

@@ -46,8 +46,8 @@ void parking_resume(struct daemon *daemon);
 /* Returns when the next parked waiter times out. parking_resume() fails it then. */
 uint64_t parking_deadline(const struct daemon *daemon);
 
-/* Makes parking_resume() check its waiters again once any hold has begun or ended. Without this call, such a change is
- * no reason for a check, but the end of a lost lock is. */
+/* Makes parking_resume() check its waiters again once any hold or freeze has begun or ended, or a declaration has changed.
+ * Without this call, such a change is no reason for a check, but the end of a lost lock is. */
 void parking_watch(struct daemon *daemon);
 
 /* Returns how many requests wait outside the engine for the lock `file`, which is a value of lock_note::file. */

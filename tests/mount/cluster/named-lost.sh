@@ -68,6 +68,25 @@ for spec in db.a port@take=3; do
 	refused "$hopeless" EBUSY
 done
 
+for spec in board.a@shared new@slots=2; do
+	tries "$spec" EINVAL
+done
+
+# A request for any slot goes on once the lost one is frozen or retired.
+take skips board
+parked board 1
+check "a freeze" eval 'echo 1h >"$M/freezes/board.a"'
+granted "$skips"
+has "$skips" board.b
+let_go "$skips"
+check "a thaw" rm "$M/freezes/board.a"
+take skips board
+parked board 1
+check "a slot is retired" rm "$M/declared/board.a"
+granted "$skips"
+let_go "$skips"
+check "it comes back" touch "$M/declared/board.a"
+
 # A request for any slot goes on once another host has the lost one.
 take next board
 parked board 1
