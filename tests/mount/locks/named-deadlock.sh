@@ -16,6 +16,15 @@ exec 9<>"$L/gpu"
 expect "open EDEADLK" "open:rw:$L/gpu.0@timeout=5s"
 exec 9>&-
 
+# The opener's exit or a TTL ends these holds, so a child that has inherited one is not stuck.
+for pair in 'gpu@bind=pid gpu@take=3' 'a@slots=2,bind=pid a@slots=2,take=2' 'b@slots=2,ttl=1m b@slots=2,take=2'; do
+	(
+		exec 9<>"$L/${pair% *}"
+		sleep 0.1 # the child must be younger than the hold
+		expect "open ETIMEDOUT" "open:rw:$L/${pair#* },timeout=1s"
+	) || fail "no wait under ${pair% *}"
+done
+
 # The other holder has opened the same file.
 hold other gpu
 expect "open ETIMEDOUT" "open:rw:$L/gpu" "open:rw:$L/gpu.0@timeout=1s"
