@@ -35,3 +35,7 @@ wait "$waiter" || fail "the waiter failed"
 same "the waiter's slot" usb1 "$(<slot)"
 check "the other job still runs" runs board
 finish board
+
+# A name below a numbered pool is no slot, so the outer guard is no reason to wait for a mount.
+code 1 guard gpu --slots 2 --grace 1m -- timeout 20 "$LOKT" guard gpu.sync --reenter --try --mount "$T" -- true
+told "is not a lokt mount"
