@@ -17,7 +17,7 @@ told "slot usb0"
 code 0 lock board 1h --owner ci-7 --reenter --json
 same "the repeated lease" '{"board":["usb0"]}' "$(jq -c .slot_names "$T/said")"
 code 2 lock board 1h --owner ci-7
-told "renew board 1h --owner ci-7"
+told "to get another slot, name it"
 for name in board board.usb0 board+board.usb0; do
 	code 0 renew "$name" 2h --owner ci-7
 	code 0 guard "$name" -n --under-lease --owner ci-7 -- printenv LOKT_SLOT
@@ -37,8 +37,11 @@ code 0 guard board --ttl 1m -- "$LOKT" renew board.usb1 5m
 code 0 lock deploy+board.usb2 1h --owner ci-7
 for command in renew unlock; do
 	code 64 "$command" board --owner ci-7
-	told "several leases"
+	told "board+board.usb0 and board+board.usb2+deploy; repeat the command with one of these"
 done
+code 2 lock board 1h --owner ci-7
+told "renew board.usb0 1h --owner ci-7"
+code 0 renew board.usb0 1h --owner ci-7
 code 0 guard board+deploy -n --under-lease --owner ci-7 -- printenv LOKT_SLOT
 same "the lease that has all names" usb2 "$(<"$T/said")"
 code 0 unlock board.usb0 --owner ci-7

@@ -70,7 +70,7 @@ let_go "$first"
 code 2 lock board 1h --owner ci --try
 told "already held by ci (lease, slot b"
 code 2 lock board 1h --owner ci --wait --timeout 100ms
-told "already leased under your label ci (b)"
+told "already held by ci (lease, slot b"
 
 # The pool's freeze stops a request for a slot.
 code 0 freeze board 1h --reason moving

@@ -133,7 +133,7 @@ static int renew_run(const struct wish *wish)
 		return renew_report(wish, kept_ms);
 	err = lease_call_show(&lease, &wish->mount, wish->names, wish->label);
 	if ((err == ENOTTY || lease_has_named_slots(&lease)) &&
-		lease_is_ambiguous(&wish->mount, wish->names, wish->label, "renew"))
+		lease_is_ambiguous(&wish->mount, wish->names, wish->label))
 		return CODE_USAGE;
 	if (!lease_find_renew(&lease, &wish->mount, wish->names, wish->label, wish->ttl_ms, &err))
 		return CODE_ERROR;
