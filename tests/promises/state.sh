@@ -192,7 +192,7 @@ while read -r kind name owner uid token _; do
 		if [ "$uid" = "$(id -u)" ]; then
 			touch "$M/leases/$name@owner=$owner"
 			is "lease $name can be renewed" 0 $?
-			grep -qxE "(run|visitor) $name" "$T/expected" && outcome=,exit=0 || outcome=
+			grep -qxE "(run|visitor) $name" <"$T/expected" && outcome=,exit=0 || outcome=
 			rm "$M/leases/$name@owner=$owner$outcome"
 		else # another user's can only be broken
 			rm "$M/locks/$name@token=$token"
