@@ -49,11 +49,19 @@ static unsigned appends_count(const struct node *file, uint64_t ticket)
 	return count;
 }
 
+/* Returns true if a lease got a signal while its answer waited for a dying job, and the log has taken the grant back. */
+static bool is_undone(const struct request *request)
+{
+	const struct fate *fate = &request->fates[store.restores];
+
+	return request->answer.err == ERR_INTERRUPTED && fate->follows_break && fate->withdrawn;
+}
+
 /* A request that fails has no effect, unless its error leaves that open. */
 static void effect_check(const struct request *request)
 {
 	const enum err err = request->answer.err;
-	const bool happened = request->fates[store.restores].ok;
+	const bool happened = request->fates[store.restores].ok && !is_undone(request);
 	const struct node *file = node_find(observer->engine, request->change.node);
 
 	must(!happened || store.restores || err == OK || err == ERR_LOG || err == ERR_STOPPING,
