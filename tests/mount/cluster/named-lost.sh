@@ -61,6 +61,15 @@ for round in first restarted; do
 	wait_until 15 serving m || fail "it does not serve after the restart"
 done
 
+# lokt names the lost hold, and promises no slot at once.
+code 2 guard board --try -- true
+told "board is in use on this host (pid $any lost it"
+for name in board board.a; do
+	code 2 why $name
+	told "in use on this host"
+	told "waits for its turn"
+done
+
 # A request that the pool would refuse does not wait for the lost slot.
 check "a freeze" eval 'echo 1h >"$M/freezes/db"'
 for spec in db.a port@take=3; do

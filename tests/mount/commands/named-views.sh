@@ -78,3 +78,24 @@ code 2 guard board.a -- true
 told "(board is frozen)"
 code 2 why board.a
 told "lokt unfreeze board "
+
+# A slot that is missing is blamed, and not a freeze that the request ignores.
+code 0 declare gpu --slots named --everyone
+code 0 declare gpu.0 --everyone
+code 0 freeze gpu.0 1h --label broken
+code 2 guard gpu.0+gpu.2 --ignore-freeze broken -- true
+told "gpu.2 is not a declared slot of the pool gpu"
+
+# A freeze of many slots is described once.
+code 0 declare port --slots named --everyone
+for slot in {80..87}; do
+	code 0 declare "port.$slot" --everyone
+done
+code 0 freeze 'port.8*' 1h
+code 2 guard port -- true
+told "(port.8* is frozen), and so are 7 more"
+
+# The size of a prefix does not apply to a slot.
+code 0 declare 'gp*' --slots 4 --everyone
+code 1 guard gpu.2 -- true
+told "gpu.2 is not a declared slot of the pool gpu"

@@ -234,6 +234,10 @@ static const char *pool_text(const cJSON *pool, int64_t take)
 		return str("busy: %s free%s", free, asked);
 	if (slots.left < take)
 		return str("busy: %s free, but %s", free, rival_text(pool, slots.in_service));
+	if (lock_of(pool).lost > 0) /* it is in the way only if the pool would choose that slot */
+		return str(
+			"partly in use on this host, so a request may wait; for other hosts, %s free",
+			free);
 	return str("available: %s free", free);
 }
 
@@ -261,7 +265,7 @@ bool named_is_free(const cJSON *status)
 {
 	const struct lock_view lock = lock_of(status);
 
-	if (lock.freeze.json)
+	if (lock.freeze.json || lock.lost > 0)
 		return false;
 	if (named_is_pool(status))
 		return named_count(status).left > 0;
@@ -293,20 +297,44 @@ static const char *held_text(const cJSON *pool, const cJSON *slot)
 	return "";
 }
 
-/* Lists the slots that are out of service, and with `held` also those that are held. Each follows a semicolon. */
+/* Returns true if `slot` is frozen by the same freeze as `first`. */
+static bool shares_freeze(const cJSON *first, const cJSON *slot)
+{
+	const char *name = json_text(json_object(first, "freeze"), "name");
+
+	return *name && json_is(json_object(slot, "freeze"), "name", name);
+}
+
+static const char *alike_text(int count)
+{
+	return str_if(count > 0, ", and so %s %d more", count == 1 ? "is" : "are", count);
+}
+
+/* Lists the slots that are out of service, and with `held` also those that are held. Each follows a semicolon. Adjacent slots
+ * under one freeze share an entry. */
 static const char *slots_list(const cJSON *pool, bool held)
 {
+	const cJSON *first = NULL;
 	const char *list = "";
-	int count = 0;
+	int count = 0, alike = 0;
 
 	json_each(slot, pool, "slot_states") {
-		const char *text =
-			str_join(", and ", held ? held_text(pool, slot) : "", out_text(pool, slot));
+		const char *holder = held ? held_text(pool, slot) : "";
+		const char *text = str_join(", and ", holder, out_text(pool, slot));
 
-		if (*text && count++ < SHOWN)
-			list = str("%s; %s is %s", list, json_text(slot, "name"), text);
+		if (!*text)
+			continue;
+		if (!*holder && shares_freeze(first, slot)) {
+			alike++;
+		} else if (count++ < SHOWN) {
+			list = str("%s%s; %s is %s", list, alike_text(alike),
+				json_text(slot, "name"), text);
+			first = *holder ? NULL : slot;
+			alike = 0;
+		}
 	}
-	return str("%s%s", list, str_if(count > SHOWN, "; and %d more", count - SHOWN));
+	return str("%s%s%s", list, alike_text(alike),
+		str_if(count > SHOWN, "; and %d more", count - SHOWN));
 }
 
 static const char *pool_reason_text(const cJSON *pool, const struct request *request, int err)
@@ -320,11 +348,12 @@ static const char *pool_reason_text(const cJSON *pool, const struct request *req
 	return str("%s%s", pool_text(pool, take), slots_list(pool, !is_short));
 }
 
-/* Names the flags of a request that such a pool refuses. */
+/* Names the flags of a request that such a pool refuses. A size that was adopted from a declaration is no flag. */
 static const char *misfit_text(const cJSON *status, const struct request *request)
 {
-	const char *flags = str_join(" and ", str_if(request->slots > 1, "--slots"),
-		str_if(request->shared, "--shared"), str_if(request->every_ms, "--every"));
+	const char *flags =
+		str_join(" and ", str_if(request->slots > 1 && !request->adapts, "--slots"),
+			str_if(request->shared, "--shared"), str_if(request->every_ms, "--every"));
 
 	return str_if(*flags, "%sa pool with named slots; leave out %s",
 		str_if(!named_is_pool(status), "part of %s, ", json_text(status, "slot_of")),
@@ -334,12 +363,13 @@ static const char *misfit_text(const cJSON *status, const struct request *reques
 const char *named_reason_text(const cJSON *status, const struct request *request, int err)
 {
 	const cJSON *pool = named_pool(status);
+	const bool undeclared = json_is(status, "out", "undeclared");
 
 	if (!pool)
 		return "";
-	if (err == EINVAL)
+	if (err == EINVAL && (!undeclared || *misfit_text(status, request)))
 		return misfit_text(status, request);
-	if (json_is(status, "out", "undeclared"))
+	if (undeclared)
 		return str("%s; to list the slots: %s status %s", slot_text(status), advice_lokt(),
 			json_text(pool, "name"));
 	if (freezes_last(status, request->ignore))

@@ -192,8 +192,10 @@ const char *reason_text(const cJSON *status, const struct request *request, int 
 		return *size ? size : mismatch_text(&lock, request);
 	if (freeze)
 		return frozen_text(freeze, request->ignore);
-	if (err == EBUSY || named_is_pool(status))
+	if (err == EBUSY)
 		return "";
+	if (named_is_pool(status))
+		return lost_text(status);
 	if (request->every_ms && lock.cooldown)
 		return str_join(
 			", and ", lock.holder.json ? held : "", cooldown_text(lock.cooldown));
