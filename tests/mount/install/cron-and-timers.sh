@@ -55,7 +55,16 @@ maintain() {
 	check "maintenance of $2" by "$1" "$("$MANUAL" block README 'lokt lock deploy 2m' | sed "s/deploy/$2/; s,./upgrade.sh,true,")"
 }
 
+# by_hand USER NAME: the user takes a lease as a run of the job, which ends without an outcome.
+by_hand() {
+	check "a run of $2 by hand" by "$1" "lokt lock $2 2m --owner hand --overdue-after 26h; lokt unlock $2 --owner hand"
+}
+
+# Maintenance is no run of the job, so the failed run is still the last one.
 maintain ada backup
+explained ada backup "| : connection refused"
+refute "maintenance is taken for a run" grep -F "of a failed run" said
+by_hand ada backup
 explained ada backup "of a failed run that began at"
 told "| : connection refused"
 
@@ -71,13 +80,15 @@ journal_finds() {
 	wait_until 5 journal_has "$1" "$2" || fail "$command finds: $(by "$1" "$command" 2>&1)"
 }
 
-# timer USER NAME WORDS SYSTEMD-RUN-OPTION…: that holds for a timer's job, also after maintenance.
+# timer USER NAME WORDS SYSTEMD-RUN-OPTION…: that holds for a timer's job, also after maintenance and a run by hand.
 timer() {
 	check "the timer $2" by "$1" "systemd-run ${*:4} --on-active=1ms --timer-property=AccuracySec=1ms \
 		lokt guard $2 --overdue-after 26h -- /srv/backup.sh $2"
 	journal_finds "$1" "$2" "$3"
 	sleep 1 # the times of the command are whole seconds
 	maintain "$1" "$2"
+	journal_finds "$1" "$2" "$3"
+	by_hand "$1" "$2"
 	journal_finds "$1" "$2" "$3"
 }
 
