@@ -18,12 +18,14 @@ has_beaten_twice() {
 }
 
 etcd_start 1
-host_start b
+LOKTFS=$old/loktfs host_start b # the release cannot join a cluster with newer rules
 port=$(etcd_port)
 python3 "$lib_tree/tests/mount/cluster/slow-link.py" "$port" "${ETCD_URLS[0]}" 200000 >carried &
 wait_until 10 grep ready carried || fail "the link does not start"
 head -c 1000000 /dev/urandom >b/files/first
 LOKTFS=$old/loktfs HOST_TTL='' ETCD_OPTIONS=etcd=127.0.0.1:$port host_start a
+check "the upgrade of b" "$LOKTFS" --upgrade "$T/b"
+wait_until 30 serving b || fail "b does not serve after its upgrade"
 for ((i = 0; i < 15; i++)); do # in pieces, so that a never lags
 	head -c 100000 /dev/urandom >"b/files/$i"
 	catch_up a
