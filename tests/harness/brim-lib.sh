@@ -108,26 +108,47 @@ brim_token() {
 	jq .token <"$L/token"
 }
 
-# brim_survives RELEASE-DIRECTORY: a held lock keeps its one holder, and tokens rise, when the server is killed, when that
-# release takes over, and when the whole daemon is killed and either starts again. There is only one upgrade, because a daemon
-# that starts on a full disk cannot make the socket for the next.
-brim_survives() {
+# brim_steps STEP…: after each of these commands a held lock has its one holder, and tokens rise.
+brim_steps() {
 	local step holder token last
 	hold holder kept
 	last=$(brim_token) || exit
-	for step in lokt_die "brim_upgrade $1/loktfs" 'lokt_kill; lokt_start' \
-		"lokt_kill; LOKTFS=$1/loktfs lokt_start" 'lokt_kill; lokt_start'; do
+	for step; do
 		eval "$step"
 		refute "after $step: a second holder" "$TRY" "open:rw:$L/kept@try" close
 		same "after $step: the holder" "$holder" "$(status kept .holder.pid)"
-		# The release may refuse every lock on this disk.
-		[[ $step != *"$1/"* ]] || "$TRY" "open:rw:$L/token@try" close >/dev/null || continue
 		token=$(brim_token) || exit
 		((token > last)) || fail "after $step: the token $token follows $last"
 		last=$token
 	done
 	let_go "$holder"
 	check "the log's chain" "$LOKT" --mount "$M" audit verify
+}
+
+# brim_survives: a held lock keeps its one holder, and tokens rise, when the server is killed, in an upgrade, and when the whole
+# daemon is killed and starts again. There is only one upgrade, because a daemon that starts on a full disk cannot make the
+# socket for the next.
+brim_survives() {
+	brim_steps lokt_die "brim_upgrade $LOKTFS" 'lokt_kill; lokt_start' 'lokt_kill; lokt_start'
+}
+
+# brim_inherits KIND [COMMAND…]: the same holds when this build follows the last release on a full file system of this kind,
+# in place or after a kill. The command runs before the disk fills.
+brim_inherits() {
+	local old arrival
+	old=$(brim_release) || exit
+	for arrival in "brim_upgrade $LOKTFS" 'lokt_kill; lokt_start'; do
+		brim_make "$1"
+		LOKTFS=$old/loktfs lokt_start
+		same "the release's grants with room" 2000 "$(brim_grants 2000 0)"
+		"${@:2}"
+		brim_fill
+		brim_writer_start
+		same "the release's grants on the full disk" 2000 "$(brim_grants 2000 1)"
+		brim_steps "$arrival" 'lokt_kill; lokt_start'
+		same "grants after $arrival" 2000 "$(brim_grants 2000 0)"
+		lokt_stop
+	done
 }
 
 # brim_upgrade LOKTFS: lets this daemon take the mount over.
@@ -142,6 +163,7 @@ brim_marks() {
 }
 
 # brim_release [VERSION]: prints the directory with the programs of this release or of the last one, or skips the test.
+# shellcheck disable=SC2120 # the tests give a version
 brim_release() {
 	local programs last
 	last=$(awk 'END { print $1 }' "$lib_tree/tests/promises/releases.txt")

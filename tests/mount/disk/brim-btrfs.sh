@@ -6,12 +6,14 @@
 . "$lib_tree/tests/harness/brim-lib.sh" || exit 1
 
 need btrfs chattr lsattr
-old=$(brim_release) || exit
 
 # unmarked FILE…: prints those that Btrfs copies on write.
 unmarked() {
 	lsattr "$@" | awk '$1 !~ /C/ { print $2 }'
 }
+
+# ---- the upgrade from the last release ----
+brim_inherits btrfs
 
 # ---- a new state, in a directory whose files are compressed ----
 brim_make btrfs
@@ -22,7 +24,7 @@ brim_fill
 brim_writer_start
 same "grants on the full disk" 8000 "$(brim_grants 8000 0)"
 same "the metric" 1 "$(brim_metric disk_full)"
-brim_survives "$old"
+brim_survives
 
 for round in 1 2 3; do
 	check "round $round: a lease" "$LOKT" --mount "$M" lock lease-$round 1h
