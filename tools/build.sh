@@ -46,7 +46,6 @@ too_old() {
 	if_older cJSON 1.7.13 "$(pkg-config --modversion libcjson)"
 	if_older OpenSSL 3.0 "$(pkg-config --modversion libcrypto)"
 	if_older glibc 2.34 "$(getconf GNU_LIBC_VERSION | cut -d ' ' -f 2)"
-	if_older gcc 11 "$(${CC:-cc} -v 2>&1 | sed -n 's/^gcc version \([0-9.]*\).*/\1/p')"
 } 2>/dev/null
 
 # Copies what explains a failure: the output of ninja's first failed command, or else the last lines.

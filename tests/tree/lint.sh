@@ -72,7 +72,7 @@ keeps_const() {
 	local flags
 	read -ra flags < <(pkg-config --cflags fuse3 libcjson ncursesw)
 	sources core fs tools tests | grep '\.c$' | xargs grep -lE '\b(bsearch|w?memchr|(str|wcs)(r?chr|pbrk|str))\(' |
-		xargs gcc -fsyntax-only -std=gnu11 -Wwrite-strings -Werror=discarded-qualifiers -include tests/harness/helpers/const_search.h \
+		xargs gcc -fsyntax-only -std=gnu23 -Wwrite-strings -Werror=discarded-qualifiers -include tests/harness/helpers/const_search.h \
 			-D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DLOKT_VERSION='""' -DPAGE_FOLDER='""' -I. -Itools/{lokt,demos} -I"$build" "${flags[@]}"
 }
 

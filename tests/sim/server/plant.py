@@ -17,7 +17,7 @@ import planting
 # fault: its place, as planting.py describes it
 FAULTS = {
     "note-before-sync": ("journal.c", "if (err == 0 && sync && (err = disk_sync(",
-                         "if (ON && err == 0 && sync) journal_note_safe(journal); @"),
+                         "if (ON && err == 0 && sync) { journal_note_safe(journal); } @"),
     "visitor-counted": ("jobs.c", "names_have(record->no_run_of, name)", "(@ && !ON)"),
 }
 

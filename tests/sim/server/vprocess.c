@@ -92,12 +92,12 @@ long __wrap_syscall(long number, ...)
 	return result;
 }
 
-int __wrap_ioctl(int fd, unsigned long request, ...)
+int __wrap_ioctl(int fd, unsigned long, ...)
 {
 	va_list args;
 	const struct vfd *vfd = vfd_of(fd);
 
-	va_start(args, request);
+	va_start(args);
 	struct pidfd_info *info = va_arg(args, struct pidfd_info *);
 
 	va_end(args);
