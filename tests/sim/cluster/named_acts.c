@@ -60,3 +60,17 @@ void act_on_pools(struct process *process)
 			act_freeze(process, name, 250U << dice(4));
 	}
 }
+
+void act_slots_return(void)
+{
+	static struct process *admin;
+	bool wanted = false;
+
+	processes_each(process)
+		wanted |= process->last && !process->last->done && named_is_refused(process->last);
+	if (!wanted || !named_missing() || (admin && !admin->last->done))
+		return;
+	if (!admin)
+		admin = process_create(&hosts[0]);
+	act_declare(admin, RECORD_CREATE, named_missing());
+}
