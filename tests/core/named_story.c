@@ -307,6 +307,24 @@ static void a_pool_or_a_deeper_name_is_no_slot(void)
 	world_destroy(w);
 }
 
+static void the_size_of_a_prefix_is_not_for_a_slot(void)
+{
+	struct world *w = world_of_three();
+
+	CHECK_EQUAL(declares(w, "gp*@slots=4", 0666), OK);
+	CHECK(got(w, opens(w, "alice", "gpu.9"), ERR_FROZEN));
+	CHECK(got(w, opens(w, "alice", "gpu.9@slots=4"), ERR_INVALID));
+	CHECK(got(w, opens(w, "alice", "gpu.9.log"), ERR_INVALID));
+	CHECK_STRING(names_of(w, opens(w, "alice", "gpu")), "gpu+gpu.0");
+	CHECK_STRING(names_of(w, opens(w, "alice", "gpu.1")), "gpu+gpu.1");
+	CHECK_EQUAL(undeclares(w, "gpu.1"), OK);
+	const uint64_t patient = opens(w, "bob", "gpu.9@frozen=wait");
+
+	CHECK_EQUAL(declares(w, "gpu.9", 0666), OK);
+	CHECK_STRING(names_of(w, patient), "gpu+gpu.9");
+	world_destroy(w);
+}
+
 static void a_lock_in_use_keeps_its_role(void)
 {
 	struct world *w = world_of_three();
@@ -549,6 +567,7 @@ int main(void)
 		{"the names of a hold must fit", the_names_of_a_hold_must_fit},
 		{"the chosen slots count as names", the_chosen_slots_count_as_names},
 		{"a pool or a deeper name is no slot", a_pool_or_a_deeper_name_is_no_slot},
+		{"the size of a prefix is not for a slot", the_size_of_a_prefix_is_not_for_a_slot},
 		{"a lock in use keeps its role", a_lock_in_use_keeps_its_role},
 		{"older rules have no such pool", older_rules_have_no_such_pool},
 		{"a label has one lease for any slot", a_label_has_one_lease_for_any_slot},

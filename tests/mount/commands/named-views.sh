@@ -97,5 +97,12 @@ told "(port.8* is frozen), and so are 7 more"
 
 # The size of a prefix does not apply to a slot.
 code 0 declare 'gp*' --slots 4 --everyone
-code 1 guard gpu.2 -- true
+code 2 guard gpu.2 -- true
 told "gpu.2 is not a declared slot of the pool gpu"
+code 2 lock gpu.2 1h
+told "gpu.2 is not a declared slot of the pool gpu"
+code 2 why gpu.2
+told "gpu.2 is not a declared slot of the pool gpu"
+code 0 declare gpu.2 --everyone
+code 0 guard gpu.2 -- true
+code 0 guard gpu -- true
