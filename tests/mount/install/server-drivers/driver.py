@@ -30,7 +30,8 @@ def block_threads():
 async def serve(path, finish):
     async def work(token, slots):
         fork_worker()
-        print("got", token, json.dumps(slots, separators=(",", ":")))
+        # One string, since an unbuffered print writes each argument separately, and the test may read between them.
+        print(f"got {token} {json.dumps(slots, separators=(',', ':'))}")
         try:
             await finish.wait()
         except asyncio.CancelledError:
@@ -43,7 +44,7 @@ async def serve(path, finish):
     except asyncio.CancelledError:
         print("cancelled")
     except OSError as error:
-        print("failed", error)
+        print(f"failed {error}")
 
 
 async def race(path):
