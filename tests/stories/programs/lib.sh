@@ -3,12 +3,14 @@
 # A job prints "in" once it has the lock, and keeps the lock until it reads a line. The command `work` does both, also
 # where its caller redirects it. A job has a name, and its output is in NAME.out in the current directory.
 
+# Debian's programs come first, since its Python has the libraries. Its Node is too old, so the default one stays.
+mkdir "$T/bin"
+! type -P node >/dev/null || ln -s "$(type -P node)" "$T/bin"
 PATH=$T/bin:/usr/bin:/bin:$PATH
 export LOCK HOME=$T
 unset "${!GIT_@}" "${!XDG_@}"
 declare -A pid=()
 
-mkdir "$T/bin"
 printf '#!/bin/sh\necho in >>"$JOB.out"\nread -r _ <"$JOB.fifo"\n' >"$T/bin/work"
 chmod +x "$T/bin/work"
 

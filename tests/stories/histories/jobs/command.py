@@ -27,7 +27,7 @@ from .draw import lacks
 from .faults import FAULTS, columns
 from .recipes import RECIPES, Kind
 from .score import Score
-from .site import JOBS, PROGRAMS, Site
+from .site import DEFAULT_NODE, JOBS, PROGRAMS, Site
 from .storm import Storm
 
 
@@ -91,7 +91,7 @@ def arguments() -> argparse.Namespace:
 
 def libraries() -> str:
     filelock = output("python3", "-B", str(JOBS / "soft.py"), "version")
-    proper = output("node", "-p", 'require("proper-lockfile/package.json").version')
+    proper = output(DEFAULT_NODE, "-p", 'require("proper-lockfile/package.json").version')
     if not filelock or not proper:
         raise RuntimeError(f"cannot load {'proper-lockfile' if filelock else 'filelock'}; run `tools/deps test`")
     return f"proper-lockfile {proper}; {filelock}"

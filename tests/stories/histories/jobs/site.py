@@ -6,6 +6,7 @@ import dataclasses
 import functools
 import math
 import os
+import shutil
 import time
 from pathlib import Path
 from typing import Iterator, Optional
@@ -23,7 +24,8 @@ from .recipes import WATCH_MS
 JOBS = Path(__file__).resolve().parent
 WORKING = 3  # hosts with jobs. Any others join first and stay elders, so that hosts with jobs beat.
 
-# Debian's Python and Node have the libraries. They come first, as in tests/stories/programs.
+# Debian's Python has the libraries, so it comes first, as in tests/stories/programs. Its Node is too old, so jobs get the default one.
+DEFAULT_NODE = shutil.which("node") or "node"
 PROGRAMS = {"PATH": f"/usr/bin:/bin:{os.environ.get('PATH', '')}", "NODE_PATH": f"/usr/share/nodejs:{CACHE}/root/usr/share/nodejs",
             "PYTHONPATH": f"{CACHE}/root/usr/lib/python3/dist-packages"}
 
@@ -74,6 +76,7 @@ class Site:
         self.programs = f"{directory}/bin"
         os.mkdir(self.programs)
         os.symlink(f"{build}/lokt", f"{self.programs}/lokt")
+        os.symlink(DEFAULT_NODE, f"{self.programs}/node")
         for program in "work", "submit":
             os.symlink(JOBS / program, f"{self.programs}/{program}")
         for host, mount in self.mounts.items():
