@@ -5,8 +5,7 @@ const { withLock } = require('../../../../examples/server.js');
 const path = process.argv[2];
 const cancel = new AbortController();
 require('node:events').setMaxListeners(0, cancel.signal); // all waits share it
-let finish;
-const finished = new Promise((resolve) => (finish = resolve));
+const { promise: finished, resolve: finish } = Promise.withResolvers();
 
 function work(token, lost, slots) {
 	console.log(`got ${token} ${JSON.stringify(slots)}`);
