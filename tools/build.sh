@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Builds Lokt, and explains what this machine lacks. tools/quickstart, tools/install, tools/test and examples/playground.sh
-# source this file at the top of the checkout.
+# Builds Lokt, and explains what this machine lacks. The scripts in tools/ and examples/playground.sh source this file.
+# The functions that build expect to run at the top of the checkout.
 
 # The options of build-quick/. -Og compiles in about half the time of a release. Warnings are not errors there, so a newer
 # compiler's warnings cannot break a user's first build.
@@ -31,6 +31,25 @@ fuse_check() {
 		    --device /dev/fuse --cap-add SYS_ADMIN --security-opt apparmor=unconfined
 		See "Trying Lokt in a container" in tools/docs/lokt-containers.7.md.
 	END
+	return 1
+}
+
+# compiler_check: fails, with the remedy, unless CC or else cc can build Lokt. meson.build has the same versions.
+compiler_check() {
+	found=$(printf '#ifdef __clang__\nclang __clang_major__\n#else\ngcc __GNUC__\n#endif\n' |
+		${CC:-cc} -E -P - 2>/dev/null | grep -E '^(gcc|clang) [0-9]+$') || found=missing
+	case $found in
+	gcc*) [ "${found#* }" -lt 16 ] || return 0 ;;
+	clang*) [ "${found#* }" -lt 22 ] || return 0 ;;
+	esac
+	sudo='sudo '
+	[ "$(id -u)" -ne 0 ] || [ -n "${SUDO_UID-}" ] || sudo=
+	{
+		echo "Lokt needs gcc 16 or clang 22 to build, but ${CC:-cc} is $found."
+		[ -z "${SUDO_UID-}" ] || echo "sudo drops CC, so repeat it there, as in: sudo CC=clang-22 tools/install"
+		echo "Install one of them, set CC to it, and try again. On Debian 12 or later:"
+		printf '\n    %s\n\n' "${sudo}apt-get update && ${sudo}apt-get install -y clang-22 && export CC=clang-22"
+	} >&2
 	return 1
 }
 

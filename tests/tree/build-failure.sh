@@ -40,6 +40,18 @@ if unshare --mount true 2>/dev/null; then
 	unshare --mount sh -c 'mount --bind tools/deps /dev/fuse && mount --bind bare /sbin && PATH=$PWD/bare tools/quickstart' >said 2>&1
 	grep -q '/dev/fuse is missing' said && ! grep -q asked said || fail "the quickstart installs packages without FUSE"
 fi
+
+# With a compiler that is too old, each command says only that, and what to do. The stand-in claims to be gcc 12.
+cp "$tools"/{deps,package} tools
+printf '#!/bin/sh\nexec %s -U__clang__ -U__GNUC__ -D__GNUC__=12 "$@"\n' "$(type -P cc)" | install /dev/stdin bin/cc
+for command in tools/{quickstart,deps,test} "tools/install --prefix $T/prefix" "tools/package --static $T"; do
+	# shellcheck disable=SC2086 # the command has words
+	! env -u CC -u SUDO_UID $command >said 2>&1 || fail "$command accepts gcc 12"
+	[ "$(head -n 1 said)" = "Lokt needs gcc 16 or clang 22 to build, but cc is gcc 12." ] || fail "$command does not name the compiler"
+	[ "$(grep -c . said)" = 3 ] && grep -q 'export CC=clang-22$' said || fail "$command does not say just what to do"
+done
+! env -u CC SUDO_UID=1000 tools/deps >said 2>&1 && grep -q 'sudo CC=' said || fail "it does not say that sudo drops CC"
+rm bin/cc
 : >tools/deps
 
 # The error comes first, and many lines of notes follow it.

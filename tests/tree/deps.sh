@@ -4,7 +4,8 @@ set -u
 tools=$(realpath "$(dirname "$0")/../../tools")
 T=$(mktemp -d) && cd "$T" || exit 1
 trap 'rm -rf "$T"' EXIT
-mkdir -p bin 'a checkout/tools' && cp "$tools"/{deps,cache.sh} 'a checkout/tools'
+unset CC
+mkdir -p bin 'a checkout/tools' && cp "$tools"/{deps,build.sh,cache.sh} 'a checkout/tools'
 for program in cat dirname env fold grep mkdir mktemp paste rm sed tail true uniq; do
 	ln -s "$(type -P $program)" bin
 done
@@ -37,6 +38,7 @@ omits() {
 for program in gcc meson ninja fusermount3 lowdown find; do
 	mock $program :
 done
+mock cc 'echo gcc 16'
 mock pkg-config '! grep -qx "$2" lacking'
 mock id 'case $1 in -u) echo 1000 ;; *) echo ada ;; esac'
 
@@ -75,6 +77,19 @@ says 'without the optional ncurses-term'
 mock apt-get 'echo "E: Packages need to be removed but remove is disabled."; exit 100'
 deps 1 build
 says 'need to be removed'
+
+# ---- without a compiler that can build Lokt, it installs nothing, since apt's gcc may be too old as well ----
+for compiler in 'gcc 15' 'clang 21' missing; do
+	if [ "$compiler" = missing ]; then rm bin/cc; else mock cc "echo $compiler"; fi
+	deps 1 build
+	says "but cc is $compiler"
+	omits Installing
+done
+mock own-cc 'echo clang 22'
+mock apt-get :
+CC=own-cc deps 0 build
+omits gcc
+mock cc 'echo gcc 16'
 
 # ---- without a network, it shows apt's reason, and tools/test may continue ----
 : >lacking

@@ -27,11 +27,12 @@ programs_build() {
 }
 
 # archives_linked PROGRAM…: prints the static libraries of which these have a part. Debian's shared cJSON stands for the static
-# one, which is built from the same source package.
+# one, which is built from the same source package. libgcc is left out, because the compiler may be no Debian package, and
+# the GCC Runtime Library Exception lets a program contain it under the program's own terms.
 archives_linked() {
 	for program; do
 		sed -n 's,^\(/.*\.a\)(.*,\1,p' "$work/build/$program.map"
-	done | sort -u | sed "s,.*/libcjson\.a$,$(${CC:-cc} -print-file-name=libcjson.so),"
+	done | sort -u | sed -e '/\/libgcc\(_eh\)\?\.a$/d' -e "s,.*/libcjson\.a$,$(${CC:-cc} -print-file-name=libcjson.so),"
 }
 
 # package_of FILE: prints its Debian package, with the architecture if that may differ.
