@@ -21,6 +21,9 @@ git clone -q file:///srv/lokt.git
 cd lokt
 sudo apt-get -qq update
 sudo apt-get -qq install --no-install-recommends libcurl4-gnutls-dev >/dev/null
+# Debian 13 has no gcc 16, so Ada follows the advice.
+tools/quickstart >~/refusal.said 2>&1 && exit 1
+eval "$(grep 'export CC=' ~/refusal.said)" >/dev/null
 packages() { dpkg-query -W -f '${db:Status-Status} ${Package}\n' | sed -n 's/^installed //p' | sort; }
 packages >~/packages.before
 sudo find /usr/local /opt ! -type d >~/files.before

@@ -3,8 +3,8 @@
 # Pastes each block of the README whole into an interactive bash and zsh, for an ordinary user with a blank in the home's path.
 # Each transcript's output must appear, and no command may fail unless its transcript shows a refusal.
 #
-# The reader's sudo has a stand-in, and etcd is there as the playground would install it. No other program is
-# supplied. debian.sh runs the quickstart and the tests, and first-day.sh has a real systemd.
+# The reader's sudo has a stand-in, cc is this machine's compiler, and etcd is there as the playground would install it. No other
+# program is supplied. debian.sh runs the quickstart and the tests, and first-day.sh has a real systemd.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
@@ -28,6 +28,7 @@ machine_renew() {
 	done
 	install -D -m 4755 "$(type -P setpriv)" /run/setuid/setpriv
 	install -D -t /run/bin "$(type -P etcd)"
+	printf '#!/bin/sh\nexec %s "$@"\n' "$(type -P "${CC:-cc}")" | install /dev/stdin /run/bin/cc
 	printf '#!/bin/sh\nexec /run/setuid/setpriv --reuid 0 --regid 0 --clear-groups -- "$@"\n' | install /dev/stdin /run/bin/sudo
 	mkdir "$home"
 	chown -R "$user" "$T/home"

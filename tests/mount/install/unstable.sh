@@ -14,6 +14,8 @@ chroot "$DEBIAN" chown -R ada: /home/ada
 
 debian_run root >said 2>&1 <<'END' || skip "cannot install the packages of Debian unstable: $(tail -n 1 said)"
 set -e
+apt-get -qq update
+apt-get install -qq --no-install-recommends gcc
 /home/ada/lokt/tools/deps build
 apt-get install -qq --no-install-recommends libmicrohttpd-dev libcurl4-openssl-dev libcrypt-dev
 END
