@@ -138,9 +138,15 @@ void journal_fail(struct journal *journal, int err)
 	journal->retry_ns = now_ns + RETRY_NS;
 	if (err == journal->write_err && now_ns - journal->told_ns < TELL_NS)
 		return;
-	message(LOG_ERR,
-		"cannot write the log in %s: %s; no locks are granted until it is writable",
-		journal->disk.path, strerror(err));
+	if (journal->outdated && no_space(err))
+		message(LOG_ERR,
+			"cannot write the log in %s: %s; this version needs a new log file, "
+			"so no locks are granted until you free some space on that disk",
+			journal->disk.path, strerror(err));
+	else
+		message(LOG_ERR,
+			"cannot write the log in %s: %s; no locks are granted until it is writable",
+			journal->disk.path, strerror(err));
 	journal->write_err = err;
 	journal->told_ns = now_ns;
 	journal->told = true;

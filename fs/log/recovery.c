@@ -10,6 +10,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "fs/log/local/runway.h"
 #include "fs/store/directory.h"
 #include "fs/store/format.h"
 #include "fs/store/state_file.h"
@@ -376,10 +377,26 @@ static bool directory_try(int dir, const char *state)
 	return ok;
 }
 
+/* Returns false after a message if the log has an older format, and the disk is too full for the new file that this takes.
+ * The daemon that runs can still grant locks from its last file, but this program could not. */
+static bool format_has_room(int dir, const char *state)
+{
+	uint64_t format = 0;
+
+	if (!format_find(dir, &format) || format >= RECORD_FORMAT || !reserve_needs_last_file(dir))
+		return true;
+	message(LOG_ERR,
+		"this version needs a new log file, but the disk of %s is full or nearly full; "
+		"free at least %dM, and upgrade again",
+		state, RUNWAY_FREE >> 20);
+	return false;
+}
+
 bool recovery_try(const char *state)
 {
 	int dir = directory_open(state, false);
-	const bool ok = dir >= 0 && format_check(dir, state) && directory_try(dir, state);
+	const bool ok = dir >= 0 && format_check(dir, state) && directory_try(dir, state) &&
+		format_has_room(dir, state);
 
 	file_close(&dir);
 	return ok;

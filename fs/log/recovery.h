@@ -72,7 +72,7 @@ uint64_t recovery_token_restored(const struct recovery *recovery, uint64_t next,
 void recovery_text(const struct recovery *recovery, char text[DETAIL_MAX + 1]);
 
 /* Whether this program could go on from the log in that directory, which another daemon is writing:
- * changes nothing. False after a message. */
+ * changes nothing in the log. False after a message. */
 bool recovery_try(const char *state);
 
 /* Counts the holds, leases and freezes that a start on the log in `dir` would keep now, and writes a `token` above all
