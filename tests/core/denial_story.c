@@ -46,6 +46,34 @@ static void timeouts_have_their_wait(void)
 	world_destroy(w);
 }
 
+/* The second for which an interrupted waiter keeps its place is not part of its wait. */
+static void cancelled_waits_have_their_length(void)
+{
+	struct world *w = world_create();
+
+	opens(w, "alice", "x");
+	opens(w, "bob", "x");
+	advance(w, 2000);
+	interrupted(w, "bob", "x");
+	advance(w, 5000);
+	CHECK(log_has(w, "\"reason\":\"cancelled\",\"waited_ms\":2000,"));
+	w->settings.rules = 6;
+	world_configure(w);
+	opens(w, "bob", "x");
+	advance(w, 3000);
+	interrupted(w, "bob", "x");
+	advance(w, 5000);
+	CHECK_EQUAL(engine_counters(w->engine)->denials[REASON_CANCELLED], 2);
+	CHECK(!log_has(w, "\"waited_ms\":3000"));
+	w->settings.rules = 7;
+	world_configure(w);
+	opens(w, "bob", "x");
+	advance(w, 4000);
+	world_stop(w);
+	CHECK(log_has(w, "\"reason\":\"cancelled\",\"waited_ms\":4000,"));
+	world_destroy(w);
+}
+
 static void the_first_line_stands_at_once(void)
 {
 	struct world *w = world_create();
@@ -176,6 +204,7 @@ int main(void)
 		{"the first line stands at once, the rest as a count",
 			the_first_line_stands_at_once},
 		{"timeouts have their wait", timeouts_have_their_wait},
+		{"cancelled waits have their length", cancelled_waits_have_their_length},
 		{"a second of silence ends it", silence_ends_it},
 		{"names, users and reasons are told apart", names_users_and_reasons_are_told_apart},
 		{"a stop says what was counted", a_stop_says_what_was_counted},
