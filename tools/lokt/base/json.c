@@ -175,9 +175,20 @@ cJSON *json_read_raw(const char *path)
 	return object;
 }
 
+/* Does what cJSON_GetObjectItemCaseSensitive() does, but calls strcmp() only for a key that begins alike. `lokt audit` looks
+ * up about a hundred keys in each line. */
+static const cJSON *member_find(const cJSON *object, const char *key)
+{
+	for (const cJSON *item = object ? object->child : nullptr; item && item->string;
+		item = item->next)
+		if (item->string[0] == key[0] && strcmp(item->string, key) == 0)
+			return item;
+	return nullptr;
+}
+
 const char *json_text(const cJSON *object, const char *key)
 {
-	const cJSON *item = cJSON_GetObjectItemCaseSensitive(object, key);
+	const cJSON *item = member_find(object, key);
 
 	return cJSON_IsString(item) ? item->valuestring : "";
 }
@@ -189,17 +200,17 @@ bool json_is(const cJSON *object, const char *key, const char *text)
 
 bool json_true(const cJSON *object, const char *key)
 {
-	return cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(object, key));
+	return cJSON_IsTrue(member_find(object, key));
 }
 
 int json_count(const cJSON *object, const char *key)
 {
-	return cJSON_GetArraySize(cJSON_GetObjectItemCaseSensitive(object, key));
+	return cJSON_GetArraySize(member_find(object, key));
 }
 
 int64_t json_int(const cJSON *object, const char *key, int64_t otherwise)
 {
-	const cJSON *item = cJSON_GetObjectItemCaseSensitive(object, key);
+	const cJSON *item = member_find(object, key);
 
 	if (!cJSON_IsNumber(item) || item->valuedouble < -9e18 || item->valuedouble > 9e18)
 		return otherwise;
@@ -208,7 +219,7 @@ int64_t json_int(const cJSON *object, const char *key, int64_t otherwise)
 
 const cJSON *json_object(const cJSON *object, const char *key)
 {
-	const cJSON *item = cJSON_GetObjectItemCaseSensitive(object, key);
+	const cJSON *item = member_find(object, key);
 
 	return cJSON_IsObject(item) ? item : NULL;
 }

@@ -93,10 +93,9 @@ static void number_add(char *out, const cJSON *event, const char *key, const cha
 		out_add(out, "%s %" PRId64, word, number);
 }
 
-static void grant_add(char *out, const cJSON *event)
+static void grant_add(char *out, const cJSON *event, const struct party *party)
 {
-	const struct party party = party_of(event);
-	const char *slots = slots_text(&party);
+	const char *slots = slots_text(party);
 
 	number_add(out, event, "token", "token");
 	if (json_is(event, "event", "token-jump"))
@@ -137,20 +136,18 @@ static void job_add(char *out, const cJSON *event)
 }
 
 /* Adds the lock, and who has acted on it. */
-static void actor_add(char *out, const cJSON *event)
+static void actor_add(char *out, const cJSON *event, const struct party *party)
 {
-	const struct party party = party_of(event);
-
 	names_add(out, event);
 	if (*json_text(event, "label"))
 		out_add(out, "label %.64s", json_text(event, "label"));
-	if (*party.owner)
-		out_add(out, "%s", who_cell(&party));
-	if (!*party.host || party.pid > 0) {
+	if (*party->owner)
+		out_add(out, "%s", who_cell(party));
+	if (!*party->host || party->pid > 0) {
 		number_add(out, event, "pid", "pid");
 		host_append(out, EVENT_TEXT, event);
 	} else {
-		out_add(out, "host %s", party.host);
+		out_add(out, "host %s", party->host);
 	}
 }
 
@@ -168,28 +165,27 @@ static void reason_add(char *out, const cJSON *event)
 }
 
 /* Adds the bytes, the mode and the kind of a lock. */
-static void manner_add(char *out, const cJSON *event)
+static void manner_add(char *out, const cJSON *event, const struct party *party)
 {
-	const struct party party = party_of(event);
-
 	if (*range_text(event))
 		out_add(out, "%s", range_text(event));
 	if (json_is(event, "event", "convert"))
-		out_add(out, "to %s", party.shared ? "shared" : "exclusive");
-	else if (party.shared)
+		out_add(out, "to %s", party->shared ? "shared" : "exclusive");
+	else if (party->shared)
 		out_add(out, "shared");
-	if (json_is(event, "kind", "lease") || *party.call)
+	if (json_is(event, "kind", "lease") || *party->call)
 		out_add(out, "%s", json_text(event, "kind"));
 }
 
 void event_spell(char out[EVENT_TEXT], const cJSON *event)
 {
 	const void *mark = str_mark();
+	const struct party party = party_of(event);
 	char user[USER_TEXT];
 
 	*out = '\0';
-	actor_add(out, event);
-	grant_add(out, event);
+	actor_add(out, event, &party);
+	grant_add(out, event, &party);
 	reason_add(out, event);
 	end_add(out, event);
 	job_add(out, event);
@@ -204,7 +200,7 @@ void event_spell(char out[EVENT_TEXT], const cJSON *event)
 	number_add(out, event, "by_pid", "by pid");
 	if (json_int(event, "count", 1) != 1)
 		number_add(out, event, "count", "times");
-	manner_add(out, event);
+	manner_add(out, event, &party);
 	if (*cycle_text(event))
 		out_add(out, "%.512s", cycle_text(event));
 	if (json_is(event, "event", "outcome"))
