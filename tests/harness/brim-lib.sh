@@ -6,8 +6,8 @@ mkdir "$T/fs"
 S=$T/fs/state brim_writer='' brim_boots=0
 trap brim_writer_stop EXIT
 
-# brim_make btrfs|btrfs-dup|xfs|xfs-parent: mounts a new file system of this kind, or skips the test. btrfs-dup keeps two copies
-# of its data, and xfs-parent has parent pointers.
+# brim_make btrfs|btrfs-dup|btrfs-raid0|xfs|xfs-parent: mounts a new file system of this kind, or skips the test. btrfs-dup keeps
+# two copies of its data, and xfs-parent has parent pointers.
 brim_make() {
 	brim_writer_stop
 	! mountpoint -q "$T/fs" || umount "$T/fs" || fail "the last file system is in use"
@@ -15,7 +15,7 @@ brim_make() {
 	need "mkfs.${1%-*}"
 	case $1 in
 	btrfs) mkfs.btrfs -q "$T/image" ;;
-	btrfs-dup) mkfs.btrfs -q -d dup "$T/image" ;;
+	btrfs-dup | btrfs-raid0) mkfs.btrfs -q -d "${1#*-}" "$T/image" ;;
 	xfs) mkfs.xfs -q -n parent=0 "$T/image" || mkfs.xfs -q "$T/image" ;;
 	xfs-parent) mkfs.xfs -q -n parent=1 "$T/image" || lib_parent_pointers_add ;;
 	esac &>/dev/null || skip "no $1 can be made here"
