@@ -374,9 +374,9 @@ void lease_close(struct lease *lease)
 {
 }
 
-bool reenter_find(struct duty *duty, cJSON *slots, bool lease)
+enum reentry reenter_find(struct duty *duty, cJSON *slots, bool lease)
 {
-	return true;
+	return REENTRY_FOUND;
 }
 
 /* ---- the status and the log ---- */

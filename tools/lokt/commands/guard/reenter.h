@@ -28,13 +28,20 @@
  * Returns CODE_OK, even after a timeout, or CODE_ERROR after a message. */
 int reenter_await(struct mount *mount, const char *flag, struct request *request, bool quiet);
 
-/* Returns true if this process or an ancestor already holds the requested locks, in the same mode and as the same user.
+enum reentry {
+	REENTRY_NONE,
+	REENTRY_FOUND,
+	/* The status cannot be read, and a message has said so. A new request might wait behind the caller's own hold. */
+	REENTRY_UNKNOWN,
+};
+
+/* Finds out whether this process or an ancestor already holds the requested locks, in the same mode and as the same user.
  * If `lease` is true, it looks instead for a lease with the request's owner label.
  *
  * On success it fills in duty::hold, without a descriptor, and sets `slots` as in job_slots.h. For a lease it also sets
  * the owner label and the TTL in duty::renewer, and the name if the lease has a named slot. It opens a memfd (see
  * marker_name()), which makes an outer guard keep the lock. */
-bool reenter_find(struct duty *duty, cJSON *slots, bool lease);
+enum reentry reenter_find(struct duty *duty, cJSON *slots, bool lease);
 
 /* Returns true if reenter_find() would find an ancestor's hold. It changes nothing, and does not wait. */
 bool reenter_is_possible(const struct duty *duty);

@@ -123,8 +123,10 @@ int sublease_take(struct duty *duty, cJSON *slots)
 		return -1;
 	}
 	name_first(renewer->name, sizeof(renewer->name), names);
-	if (!reenter_find(duty, slots, true))
-		return 0;
+	const enum reentry reentry = reenter_find(duty, slots, true);
+
+	if (reentry != REENTRY_FOUND)
+		return reentry == REENTRY_NONE ? 0 : -1;
 	renewer->mount = duty->mount;
 	renewer->borrowed = true;
 	renewer->token = duty->hold.token;
