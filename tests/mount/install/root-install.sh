@@ -15,11 +15,11 @@ prefix="$T/a prefix" private="$T/home/it's mine" packaged=/etc/needrestart/conf.
 rm -f /etc/needrestart/conf.d/loktfs*
 mkdir -p "$prefix/bin" && ln -s bin "$prefix/sbin" # as on Fedora 42
 
-# Prints the units that needrestart leaves alone. It evaluates conf.d/*.conf, and takes the first pattern that matches.
+# exempt [UNIT]: prints the unit if needrestart leaves it alone. It evaluates conf.d/*.conf, and takes the first pattern that matches.
 exempt() {
 	perl -e 'for $file (sort </etc/needrestart/conf.d/*.conf>) { do $file }
 		for $unit (@ARGV) { ($rule) = grep $unit =~ $_, sort keys %{$nrconf{override_rc}};
-			print $unit if $rule && !$nrconf{override_rc}{$rule} }' loktfs@mnt-lokt.service other.service
+			print $unit if $rule && !$nrconf{override_rc}{$rule} }' "${1-loktfs@mnt-lokt.service}" other.service
 }
 
 # program_at POINT PREFIX…: prints the program of its server.
@@ -40,6 +40,7 @@ done
 check "the user's CFLAGS apply too" grep -qe ' -Og' elf
 
 same "the exempt units" loktfs@mnt-lokt.service "$(exempt)"
+same "a reboot that waits for apt" lokt-reboot.service "$(exempt lokt-reboot.service)"
 refute "the package's file is taken" test -e $packaged
 
 same "the program of root's mount" "$LOKTFS" "$(program_at "$M")"
