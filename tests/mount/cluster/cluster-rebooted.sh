@@ -93,6 +93,8 @@ code 2 guard nightly --try -- true
 told "its host has rebooted"
 code 0 status nightly
 told "its host has rebooted"
+"$LOKT" doctor >said
+same "how often doctor says it" 1 "$(grep -o 'the run is lost' said | wc -l)"
 code 0 top
 check "the row of top" grep -E '^nightly +lost ' said
 script -qec "$LOKT status" /dev/null </dev/null >said

@@ -37,6 +37,7 @@ done
 
 "${sandbox[@]}" "$LOKT" doctor 2>&1 | cat >said
 told "mount outside this sandbox"
+told "make $M writable"
 
 # A security module that forbids all use of the mount is named, and no option of the mount is blamed.
 for line in "guard job -- true" "status" "doctor"; do

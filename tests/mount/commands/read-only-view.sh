@@ -29,4 +29,10 @@ check "prime explains the refusal" grep -q 'mount is read-only here.*sandbox' <(
 # shellcheck disable=SC2016
 inside sh -c 'SYSTEMD_EXEC_PID=$$ exec "$LOKT" export' 2>"$T/said" && fail "an export is made"
 told "ReadWritePaths=$M"
+inside "$LOKT" doctor >"$T/said"
+check "doctor: $(<"$T/said")" grep -q "^warn *rights .*read-only here.*make $M writable" "$T/said"
+refute "doctor promises rights" grep "break and freeze" "$T/said"
+# shellcheck disable=SC2016
+inside sh -c 'SYSTEMD_EXEC_PID=$$ exec "$LOKT" doctor' >"$T/said"
+told "ReadWritePaths=$M"
 check "a write renews as before" "$LOKT" guard outside --ttl 1m -- "$LOKT" renew outside

@@ -55,6 +55,13 @@ const char *mount_denial_cause(const struct mount *mount)
 	return ADVICE_SECURITY_MODULE;
 }
 
+const char *mount_writable_advice(const struct mount *mount)
+{
+	if (mounts_in_service())
+		return str("in a systemd unit, add ReadWritePaths=%s", mount->root);
+	return str("make %s writable in the settings of this sandbox or container", mount->root);
+}
+
 void mount_failure_say(const struct mount *mount, int err)
 {
 	const char *cause = err == EACCES ? mount_denial_cause(mount) : "";
@@ -79,13 +86,8 @@ void mount_failure_say(const struct mount *mount, int err)
 	} else if (err == EACCES) {
 		say("permission denied: %s was mounted without -o allow_other, so only its owner can use it, or you may not enter a parent directory; to start a lock service of your own: %s mount",
 			mount->root, remount_words("lokt", false));
-	} else if (err == EROFS && mounts_in_service()) {
-		say("the mount is read-only here; in a systemd unit, add ReadWritePaths=%s",
-			mount->root);
 	} else if (err == EROFS) {
-		say("the mount is read-only here; make %s writable in the settings of this sandbox "
-		    "or container",
-			mount->root);
+		say("the mount is read-only here; %s", mount_writable_advice(mount));
 	} else {
 		remount_advise(text, mount->root, false);
 		say("%s is not a lokt mount; %s", mount->root, text);

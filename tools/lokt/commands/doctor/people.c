@@ -77,8 +77,10 @@ static void hold_note(struct doctor *doctor, const char *name, const cJSON *hold
 			"if it is stuck, end the process that has the file open");
 	else
 		break_append(todo, &doctor->mount, name, holder);
-	doctor_add(doctor, LEVEL_NOTE, "holders", todo, "%.128s is %.256s: %s", name,
-		holder_text(holder), odd);
+	const char *held = str("%.256s", holder_text(holder));
+
+	doctor_add(doctor, LEVEL_NOTE, "holders", todo, "%.128s is %s%s", name, held,
+		str_if(!strstr(held, odd), ": %s", odd));
 }
 
 static void holders_check(struct doctor *doctor)

@@ -2,9 +2,11 @@
 #include "client/mount/rights.h"
 #include "doctor.h"
 
+#include <errno.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "client/mount/caller.h"
@@ -53,6 +55,15 @@ static void volume_check(struct doctor *doctor)
 			"and guard cannot watch its lock");
 }
 
+/* Returns true if a read-only view, or a sandbox such as Landlock, forbids all writes to the mount. */
+static bool is_read_only(const struct mount *mount)
+{
+	struct statvfs fs;
+
+	return (statvfs(mount->root, &fs) == 0 && (fs.f_flag & ST_RDONLY)) ||
+		mount_write_error(mount, EACCES) == EROFS;
+}
+
 void rights_check(struct doctor *doctor)
 {
 	struct caller caller;
@@ -62,6 +73,12 @@ void rights_check(struct doctor *doctor)
 		return;
 	namespace_check(doctor);
 	volume_check(doctor);
+	if (is_read_only(&doctor->mount)) {
+		doctor_add(doctor, LEVEL_WARN, "rights", mount_writable_advice(&doctor->mount),
+			"the mount is read-only here: guard can take locks, "
+			"but you cannot use leases, set or lift freezes, or break holds");
+		return;
+	}
 	caller_find(&caller, &doctor->mount, NULL);
 	const uid_t uid = (uid_t)caller.uid;
 	const struct passwd *user = uid == getuid() ? getpwuid(uid) : NULL;
