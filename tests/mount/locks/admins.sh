@@ -21,6 +21,11 @@ expect_as $none 'write EPERM' "open:wr+creat+trunc:$F/x" write:1h
 expect_as $none 'write EPERM' "open:wr+creat+trunc:$F/@all" write:1h
 same "held, and not frozen" "held null" "$(status x '"\(.state) \(.freeze)"')"
 
+for mode in 755 555; do
+	refute "chmod $mode of the root by a user" as $none chmod $mode "$M"
+	check "chmod $mode of the root by an admin" as "$second" chmod $mode "$M"
+done
+
 for admin in "$first" "$second"; do
 	# Freezing: anything, all, and lifting what others set.
 	expect_as "$admin" 'write OK' "open:wr+creat+trunc:$F/free" write:1h

@@ -10,9 +10,10 @@ lokt_started
 
 # ---- the mount point keeps its mode ----
 check "the second run" install -d -m 755 "$M"
+check "chmod 555" chmod 555 "$M"
 check "chmod 755" chmod 755 "$M"
 same "the root's mode" 555 "$(stat -c %a "$M")"
-for mode in 555 775 700 1755; do
+for mode in 775 700 1755; do
 	refute "chmod $mode" chmod $mode "$M"
 done
 refute "chmod 755 of a folder in the mount" chmod 755 "$L"
@@ -39,6 +40,14 @@ told '"AT BOOT" in loktfs(8)'
 code 1 mount --boot "$M" -o ttl=7m
 refute "the advice follows a refused option" grep 'AT BOOT' said
 lokt_stop
+touch plain
+mkdir point
+code 1 mount --boot point -o "state=$T/plain/state"
+refute "the advice follows an impossible state=" grep 'AT BOOT' said
+# A container that builds an image may not mount at all.
+setpriv --bounding-set -sys_admin --inh-caps -sys_admin "$LOKT" mount --boot point -o "state=$T/state2" 2>said
+same "the exit code without the capability" 1 $?
+told '"AT BOOT" in loktfs(8)'
 
 # ---- the manual's recipe for an image ----
 install -D -m 644 "$LOKT_BUILD"/tools/packaging/share/loktfs@.service -t image/usr/lib/systemd/system

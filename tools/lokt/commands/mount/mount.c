@@ -2,10 +2,12 @@
 #include "base/commands.h"
 
 #include <fcntl.h>
+#include <linux/capability.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -257,6 +259,16 @@ static void start_advise(const char *point, bool boot)
 			advice);
 }
 
+/* Returns true if nothing can be mounted here, whatever the options are, as in a container that builds an image. */
+static bool fuse_is_unusable(void)
+{
+	const int device = open("/dev/fuse", O_RDWR | O_CLOEXEC);
+
+	if (device >= 0)
+		close(device);
+	return device < 0 || prctl(PR_CAPBSET_READ, CAP_SYS_ADMIN, 0, 0, 0) == 0;
+}
+
 /* Tells root how to get a mount at boot where systemd is installed but does not run, as while an image is built. It offers no
  * command, because a bare unit would lack the options of -o and the saved ones, and so have other locks. */
 static void image_advise(void)
@@ -333,7 +345,7 @@ static int mount_run(struct launch *launch, const char *where)
 		outcome_print(launch, started);
 		code = boot_provide(launch);
 	}
-	if (code == CODE_ERROR && launch->boot && (started || provided))
+	if (code == CODE_ERROR && launch->boot && (provided || (started && fuse_is_unusable())))
 		image_advise();
 	code = output_end(code);
 	if (launch->state != POINT_SERVING)
