@@ -39,6 +39,12 @@ told "$reason"
 code 0 freeze deploy 1h --reason $'\xe2\x80\xaelive'
 code 2 guard deploy -- true
 refute "an override is printed" grep -F $'\xe2\x80\xae' "$T/said"
+# Nor does a line separator or an isolate, which come along with pasted text. Each shows as one question mark.
+code 0 freeze pasted 1h --reason $'née\xe2\x80\xa8\xe2\x81\xa6fix'
+for command in status audit; do
+	code 0 $command pasted
+	told "née??fix"
+done
 : >"$M/files/Ada’s.lock"
 code 0 audit "files/Ada’s.lock"
 told "files/Ada’s.lock"

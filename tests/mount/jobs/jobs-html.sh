@@ -42,7 +42,7 @@ lokt_stop
 code 3 jobs --html good --mount "$T/<b>"$'\xff\xe2\x80\xae'
 told '<title>The mount is down'
 refute "a name is called unknown" grep -q 'No job matches' said
-check "the page says why, as text" grep -q '<p class="notice">.*/&lt;b&gt;????' said
+check "the page says why, as text" grep -q '<p class="notice">.*/&lt;b&gt;??[^?]' said
 
 # ---- a directory stands in for the mount. With --since 12h, a column is a minute ----
 mkdir written && export LOKT_MOUNT=$T/written

@@ -32,21 +32,14 @@ static void path_spell(cJSON *item)
 	free(spelt);
 }
 
-/* In a path the mount writes \u00ff for the byte 0xff, which cJSON would read as a character of two bytes. Puts such
- * bytes themselves into the text; with `all`, in every string. */
-static void bytes_restore(char *text, bool all)
+/* The mount writes \u00ff for the byte 0xff, which cJSON would read as a character of two bytes. Puts such bytes
+ * themselves into the text. */
+static void bytes_restore(char *text)
 {
-	static const char *const keys[] = {"\"name\":\"", "\"path\":\"", "\"to\":\""};
-	const char *from = text, *value = NULL; /* where the path begins that is being copied */
+	const char *from = text;
 
 	while (*from) {
-		if (*from == '"' && (!value || from >= value)) {
-			value = NULL;
-			for (size_t i = 0; i < sizeof(keys) / sizeof(*keys); i++)
-				if (strncmp(from, keys[i], strlen(keys[i])) == 0)
-					value = from + strlen(keys[i]);
-		}
-		if ((value || all) && strncmp(from, "\\u00", 4) == 0 && from[4] >= '8' &&
+		if (strncmp(from, "\\u00", 4) == 0 && from[4] >= '8' &&
 			isxdigit((unsigned char)from[4]) && isxdigit((unsigned char)from[5])) {
 			*text++ = (char)strtol((char[]){from[4], from[5], '\0'}, NULL, 16);
 			from += 6;
@@ -78,7 +71,7 @@ cJSON *json_parse(const char *text)
 	cJSON *object;
 
 	if (copy)
-		bytes_restore(copy, false);
+		bytes_restore(copy);
 	object = json_parse_exact(copy ? copy : text);
 	free(copy);
 	if (object && !cJSON_IsObject(object)) {
@@ -166,7 +159,7 @@ cJSON *json_read_raw(const char *path)
 
 	if (!text)
 		return NULL;
-	bytes_restore(text, true);
+	bytes_restore(text);
 	errno = 0;
 	object = json_parse_exact(text);
 	free(text);

@@ -24,15 +24,16 @@ static int lost_errno; /* why a flush of standard output has failed; 0 if none h
 
 void text_clean(char *text)
 {
-	while (*text) {
-		const char *end = text;
+	for (const char *from = text, *end = text; *from; from = end) {
 		const int32_t code = utf8_next(&end);
 
 		if ((code >= 0x20 && code < 0x7f) || letter_is_safe(code))
-			text += end - text;
+			while (from < end)
+				*text++ = *from++;
 		else
 			*text++ = '?';
 	}
+	*text = '\0';
 }
 
 void text_append(char *text, size_t room, const char *format, ...)

@@ -15,7 +15,7 @@ enum code {
 	CODE_USAGE = 64,
 };
 
-/* Replaces in place what could steer a terminal with '?': C0 controls, DEL, C1 controls (also as
+/* Replaces in place each character that could steer a terminal with one '?': C0 controls, DEL, C1 controls (also as
  * UTF-8), overrides of the direction, and bytes that are not UTF-8. The text never grows. */
 void text_clean(char *text);
 
