@@ -32,7 +32,13 @@ within "with a date" 169200000 172800100 "$(until_of "$(date -d '48 hours' +%FT%
 within "with a zone" 3600000 7200100 "$(until_of "$(date -u -d '2 hours' +%FT%TZ)")"
 within "with an offset" 3600000 7200100 "$(until_of "$(TZ=YYY+3 date -d '2 hours' +%FT%T%:z)")"
 within "tomorrow" 1 86400100 "$(until_of tomorrow)"
-for bad in '' 10m 25:00 yesterday 2020-01-01 2999-01-01 '18:00 or so'; do
+weekday() {
+	LC_ALL=C date -d "$1" "+%A${2-}" | tr '[:upper:]' '[:lower:]'
+}
+within "a weekday" 86400000 259200100 "$(until_of "$(weekday '3 days')")"
+within "a weekday and a time to come" 3600000 7200100 "$(until_of "$(weekday '2 hours' ' %T')")"
+within "a weekday and a time gone by" 597600000 601200100 "$(until_of "$(weekday '1 hour ago' ' %T')")"
+for bad in '' month 10m 25:00 yesterday 2020-01-01 2999-01-01 '18:00 or so'; do
 	"$LOKT" freeze x --until "$bad" 2>"$T/out"
 	same "--until '$bad'" 64 $?
 done

@@ -76,6 +76,12 @@ means 2025-01-28T23:15:12 2025-01-28 20:15:12 -03
 code 64 audit -03
 told "no flag"
 export TZ=UTC
+for days in 1 5; do
+	day=$(date -d "$days days ago" +%F)
+	means "${day}T00:00:00" "$(LC_ALL=C date -d "$day" +%A)"
+done
+day=$(date -d "3 days ago" +%F)
+means "${day}T18:00:00" "$(LC_ALL=C date -d "$day" +%a)" 18:00
 for days in 2 300; do
 	day=$(date -d "$days days ago" +%F)
 	means "${day}T03:10:00" "${day#*-}" 03:10

@@ -129,6 +129,20 @@ static bool date_read(const char **text, enum moment_way way, struct tm *tm)
 	return true;
 }
 
+/* Parses a weekday such as `friday` or `fri` at `*text`, and advances `*text`. Returns false if there is none. It moves `tm`
+ * from today to the last or the next such day, which may be today. */
+static bool weekday_read(const char **text, enum moment_way way, struct tm *tm)
+{
+	struct tm read = {};
+	const char *end = strptime(*text, " %a", &read);
+
+	if (!end)
+		return false;
+	tm->tm_mday += ((read.tm_wday - tm->tm_wday) * way + 7) % 7 * way;
+	*text = end;
+	return true;
+}
+
 /* Parses a time of day such as `2015` (20:15) or `201512`. Returns the end of the time, or NULL. */
 static const char *compact_time_read(const char *text, struct tm *tm)
 {
@@ -211,15 +225,17 @@ bool moment_parse(const char *text, enum moment_way way, int64_t *ms)
 	tm.tm_hour = tm.tm_min = tm.tm_sec = 0;
 	tm.tm_isdst = -1;
 
-	const bool dated = date_read(&text, way, &tm), timed = time_read(&text, dated, &tm, &part);
+	const bool weekly = weekday_read(&text, way, &tm);
+	const bool dated = weekly || date_read(&text, way, &tm);
+	const bool timed = time_read(&text, dated, &tm, &part);
 	const bool zoned = timed && zone_read(&text, &tm);
 
 	if ((!dated && !timed) || text[strspn(text, " ")])
 		return false;
 	*ms = tm_ms(tm, zoned) + part;
-	/* If today's occurrence of the time is on the wrong side of now, take yesterday's or tomorrow's. */
-	if (!dated && (*ms - now_ms) * way < 0) {
-		tm.tm_mday += way;
+	/* If today's occurrence of the time is on the wrong side of now, take the one a day or a week away. */
+	if ((weekly || !dated) && (*ms - now_ms) * way < 0) {
+		tm.tm_mday += weekly ? 7 * way : way;
 		*ms = tm_ms(tm, zoned) + part;
 	}
 	return true;

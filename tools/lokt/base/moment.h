@@ -1,4 +1,4 @@
-/* Parses and formats points in time. It accepts forms such as `18:00`, `yesterday`, `10m ago`, `20260128`,
+/* Parses and formats points in time. It accepts forms such as `18:00`, `yesterday`, `friday`, `10m ago`, `20260128`,
  * `2026-01-28T20:15:12+01:00` and `@1769631312`. */
 #ifndef TOOLS_MOMENT_H
 #define TOOLS_MOMENT_H
@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* How to read a time without a date, such as 18:00: as its most recent occurrence, or as its next occurrence. */
+/* How to read a time without a date, such as 18:00 or friday: as its most recent occurrence, or as its next occurrence. */
 enum moment_way { MOMENT_LAST = -1, MOMENT_NEXT = 1 };
 
 #define MOMENT_TEXT 64  /* the buffer size for moment_spell() */
