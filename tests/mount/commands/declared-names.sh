@@ -73,7 +73,7 @@ told "the declaration excludes this user"
 told "ask the declaration's owner $ada or an admin"
 refute "a stranger is advised to take it" grep "lokt guard" "$T/said"
 code_as "$bob" 4 freeze prod-web
-told "leaves that to $ada and group $web"
+told "leaves that to $ada and group $web; to let you, an admin can change it with lokt declare"
 code_as "$carol:$carol:$web" 0 lock prod-web 1h
 code_as "$carol:$carol:$web" 0 freeze prod-web
 code_as "$dave:$web" 4 unfreeze prod-web

@@ -87,6 +87,14 @@ other 4 unfreeze 'prod-*' --label holidays
 shows 'root has frozen it'
 other 4 freeze 'test-*'
 shows 'covers the whole prefix'
+shows 'lokt declare, or .* admins='
+other 4 freeze unheld
+shows 'lokt declare, or .* admins='
+other 4 freeze @all
+shows 'an admin can; to let you, .* admins='
+refute "a declaration is advised for @all" grep declare "$T/said"
+code 64 freeze "$(printf 'a%.0s' {1..128})*"
+shows 'a prefix has at most 127 bytes'
 other 0 lock x 1h
 other 0 freeze x 1d --reason repairs
 code 0 freeze x 1h --reason repairs
