@@ -56,4 +56,5 @@ same "removed packages" "" "$(comm -23 packages.before packages.after)"
 same "packages that only tests need" "" "$(grep -E '^(etcd|zsh|fish|nodejs|ruby|php|openjdk|systemd$|libcurl4-openssl)' packages.after)"
 same "files outside dpkg" "$(<files.before)" "$(<files.after)"
 same "changes in the checkout" "" "$(<changed)"
-same "tests that lack a program or FUSE" "" "$(grep -E '^skipped [0-9]+: (no [^ ]+ here|FUSE)' "$T/session")"
+same "tests that lack FUSE, or a program other than the user's own Node" "" \
+	"$(grep -E '^skipped [0-9]+: (no [^ ]+ here|FUSE)' "$T/session" | grep -v ': no node here')"
