@@ -302,7 +302,8 @@ cJSON *target_status(const struct target *target)
 
 	if (!status || !*target->path)
 		return status;
-	all = mount_status(&target->mount, NULL);
+	all = json_int(status, "removed_locks", 1) > 0 ? mount_status(&target->mount, NULL)
+						       : mount_summary_read(&target->mount);
 	removed = cJSON_AddArrayToObject(status, "removed");
 	json_each(lock, all, "locks")
 		if (json_true(lock, "deleted") && json_is(lock, "name", target->name))
