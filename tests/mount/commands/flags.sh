@@ -113,6 +113,11 @@ for name in a/b .a "a b" 'a@ttl=1s' "$(printf 'a%.0s' {1..129})" ä ''; do
 	code 64 guard "$name" -- true
 	told "is not a name"
 done
+long=$(printf 'a%.0s' {1..129})
+code 64 status "$long"
+told "it has 129 characters, and a name has at most 128"
+code 64 guard "$long" -- true
+told "it has 129 characters, and a name has at most 128"
 code 64 status -- -a
 told "is not a name"
 code 64 status a+b

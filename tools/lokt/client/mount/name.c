@@ -11,6 +11,7 @@
 #include "core/base/spec.h"
 #include "core/base/word.h"
 #include "base/output.h"
+#include "base/str.h"
 
 #define READABLE_MAX 48
 
@@ -106,6 +107,15 @@ const char *name_advise(const char *text)
 	return words;
 }
 
+const char *name_excess(const char *text)
+{
+	const size_t len = strlen(text);
+
+	if (len <= NAME_MAX_LEN || text[strspn(text, WORD_PLAIN)])
+		return nullptr;
+	return str("it has %zu characters, and a name has at most %d", len, NAME_MAX_LEN);
+}
+
 static bool name_refuse(const char *text)
 {
 	static const char *const hints[] = {
@@ -117,10 +127,14 @@ static bool name_refuse(const char *text)
 			"; give options as flags instead of after an @ (only lokt freeze takes @all)",
 		[MISNAME_EMPTY] = "",
 	};
-	const char *advice = name_advise(text);
+	const char *advice = name_advise(text), *fault = name_excess(text);
 
-	say("'%s' is not a name: a lock's name has 1 to %d of A-Z a-z 0-9 . _ -, and does not begin with . or -%s%s",
-		text, NAME_MAX_LEN, hints[name_classify(text)], advice ? advice : "");
+	if (!fault)
+		fault = str(
+			"a lock's name has 1 to %d of A-Z a-z 0-9 . _ -, and does not begin with . or -",
+			NAME_MAX_LEN);
+	say("'%s' is not a name: %s%s%s", text, fault, hints[name_classify(text)],
+		advice ? advice : "");
 	return false;
 }
 

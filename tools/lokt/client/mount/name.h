@@ -41,6 +41,10 @@ enum misname name_classify(const char *text);
  * until the next call. */
 const char *name_advise(const char *text);
 
+/* Returns a clause that says so if the text has only the letters of a name, but too many. Otherwise returns NULL. The clause
+ * lasts until str_release(). */
+const char *name_excess(const char *text);
+
 /* Returns true if a group has the name `pool`, or a name of the form of its slots. */
 bool names_use_pool(const char *names, const char *pool);
 

@@ -374,6 +374,9 @@ void rewrite_say(struct rewrite *rewrite, const struct guard *guard)
 
 	if (rewrite->kind == TARGET_FILE)
 		flock_say(rewrite, guard);
+	else if (rewrite->kind == TARGET_TEXT && rewrite->operand && name_excess(rewrite->operand))
+		say("'%s' is not a name; %s, so use the one that lokt name makes of it: lokt guard%s",
+			rewrite->operand, name_excess(rewrite->operand), rewrite->line);
 	else if (rewrite->operand)
 		say("'%s' is not a name; %s: lokt guard%s", rewrite->operand, hints[rewrite->kind],
 			rewrite->line);
