@@ -31,3 +31,4 @@ blames 1 exists a
 blames 3 jobs --trouble
 blames 1 unlock --force a
 blames 1 guard b --grace 10s -- true
+blames 1 doctor

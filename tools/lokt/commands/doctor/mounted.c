@@ -135,6 +135,10 @@ static void answer_refused(struct doctor *doctor, int err)
 			"run this as that user, or mount with -o allow_other",
 			"permission denied: %.200s is another user's (uid %d)", root,
 			(int)doctor->owner);
+	} else if (err == ENOLCK) {
+		doctor_add(doctor, LEVEL_FAIL, "answer",
+			"close open status files and directories, or mount with a higher max_views",
+			"%.200s/status.json does not fit into the limit max_views", root);
 	} else {
 		doctor_add(doctor, LEVEL_FAIL, "answer",
 			"see the messages of loktfs in the system log", "%.200s/status.json: %s",
