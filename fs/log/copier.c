@@ -133,6 +133,8 @@ void journal_copy(struct journal *journal, const char *lines, size_t len,
 			"this host's audit misses events: the disk of %s is too far behind; "
 			"locks still work, and other hosts have those events",
 			journal->disk.path);
+	if (added)
+		journal_index(journal, lines, len);
 	copier->dropped = !added;
 	journal->chain.head = *head;
 	journal->sealed++;

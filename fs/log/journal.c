@@ -64,6 +64,7 @@ int journal_append(struct journal *journal, const struct record *records, size_t
 		return err;
 	}
 	journal->sealed += count;
+	journal_index(journal, journal->batch.data, journal->batch.len);
 	seen_set(journal->seen, &journal->chain.head, disk_end(&journal->disk));
 	if (look)
 		journal_note_end(journal);
@@ -118,6 +119,7 @@ int journal_rotate(struct journal *journal, bool safe)
 		return err;
 	}
 	journal->sealed++;
+	journal_index(journal, journal->batch.data, journal->batch.len);
 	journal->outdated = false;
 	seen_set(journal->seen, &journal->chain.head, disk_end(&journal->disk));
 	engine_checkpointed(journal->engine, &record);
@@ -290,6 +292,7 @@ int journal_replace(struct journal *journal, struct journal *other)
 	other->disk.reserve.dropped = journal->dropped;
 	journal->disk = other->disk;
 	journal->chain = other->chain;
+	journal->times = other->times;
 	journal->outdated = other->outdated;
 	other->disk = (struct disk){0};
 	disk_skip(&journal->disk, end);

@@ -17,6 +17,7 @@
 #include "fs/log/local/disk.h"
 #include "fs/store/member.h"
 #include "recovery.h"
+#include "time_index.h"
 
 struct journal {
 	struct engine *engine; /* whose state the checkpoints have; the host's */
@@ -49,6 +50,7 @@ struct journal {
 	struct seen *seen;          /* the log's last line, for the next server */
 	struct debt *debt;          /* likewise, or NULL */
 	struct copier *copier;      /* in a cluster; owned. See copier.h before using `disk` */
+	struct time_index times;
 };
 
 /* Opens the log in the directory `state`, whose lock `lock` is, checks it, and makes the engine that it tells of, which is
@@ -194,6 +196,9 @@ uint64_t journal_refusals(const struct journal *journal);
 /* Reads what stands at `offset`: `len` bytes, fewer only at the end. 0 at the end; -1 when it is no longer there, or
  * cannot be read. */
 ssize_t journal_read(struct journal *journal, uint64_t offset, char *data, size_t len);
+
+/* Adds the log's last `len` bytes, which were just appended, to journal::times. */
+void journal_index(struct journal *journal, const char *lines, size_t len);
 
 /* Keep the part of the log that a pin names readable while old files are deleted, within the limits in spares.h, and end that. */
 void journal_pin(struct journal *journal, struct pin *pin);

@@ -88,7 +88,7 @@ static ssize_t files_read(const struct errand *errand, int dir)
 		: disk_read(disk, errand->offset, errand->out, errand->len);
 }
 
-ssize_t journal_read(struct journal *journal, uint64_t offset, char *data, size_t len)
+static ssize_t bytes_read(struct journal *journal, uint64_t offset, char *data, size_t len)
 {
 	struct errand errand = {files_read, &journal->disk, .offset = offset, .len = len};
 	ssize_t done = 0;
@@ -102,6 +102,21 @@ ssize_t journal_read(struct journal *journal, uint64_t offset, char *data, size_
 	len = MIN(len - (size_t)done, journal_end(journal) - offset);
 	backlog_read(journal->copier->backlog, offset, data + done, len);
 	return done + (ssize_t)len;
+}
+
+ssize_t journal_read(struct journal *journal, uint64_t offset, char *data, size_t len)
+{
+	const ssize_t done = bytes_read(journal, offset, data, len);
+
+	if (done > 0)
+		time_index_add(&journal->times, journal_first(journal), offset, data, (size_t)done);
+	return done;
+}
+
+void journal_index(struct journal *journal, const char *lines, size_t len)
+{
+	time_index_add(
+		&journal->times, journal_first(journal), journal_end(journal) - len, lines, len);
 }
 
 void journal_pin(struct journal *journal, struct pin *pin)
@@ -130,5 +145,10 @@ uint64_t journal_next(struct journal *journal, const struct pin *pin, uint64_t o
 		return offset;
 	const uint64_t spared = spares_next(&journal->disk.spares, pin, offset);
 
-	return spared != UINT64_MAX ? spared : disk_next(&journal->disk, offset);
+	if (spared != UINT64_MAX)
+		return spared;
+	const uint64_t next = disk_next(&journal->disk, offset);
+
+	time_index_skip(&journal->times, offset, next);
+	return next;
 }

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "audit_reader.h"
@@ -216,6 +217,23 @@ static void audit_read(struct daemon *daemon, struct handle *handle, fuse_req_t 
 		fuse_reply_err(req, EAGAIN);
 	else
 		read_park(daemon, audit, req, &ask, bytes.stalled);
+}
+
+void audit_tell_since(
+	struct daemon *daemon, const struct handle *handle, fuse_req_t req, const void *data)
+{
+	const struct journal *journal = &daemon->host.journal;
+	int64_t since_ms;
+
+	if (handle->type != &audit_type) {
+		fuse_reply_err(req, ENOTTY);
+		return;
+	}
+	memcpy(&since_ms, data, sizeof(since_ms));
+	const uint64_t at = time_index_find(&journal->times, journal_first(journal), since_ms);
+	const uint64_t offset = at > handle->file->base ? at - handle->file->base : 0;
+
+	fuse_reply_ioctl(req, 0, &offset, sizeof(offset));
 }
 
 static void poll_forget(struct audit *audit)
