@@ -76,6 +76,8 @@ same "as JSON" "true $(tail -n 1 "$M/audit.jsonl" | jq -r .h) $(wc -l <"$M/audit
 cp "$M/audit.jsonl" "$T/log"
 check "a copy" "$LOKT" audit verify "$T/log"
 check "from standard input, without a mount" env LOKT_MOUNT=/nowhere "$LOKT" audit verify - <"$T/log"
+code 1 audit verify - < <(yes ' ')
+told "blank lines"
 sed 1,4d "$T/log" >"$T/end"
 check "the end of it" grep -q 'what came before is not kept' <("$LOKT" audit verify "$T/end")
 

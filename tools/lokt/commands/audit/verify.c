@@ -20,6 +20,8 @@
 #include "client/log/seal.h"
 #include "core/base/text.h"
 
+#define BLANKS_MAX 100000 /* blank lines in a row, so that an endless stream of them ends */
+
 /* A log while it is read. */
 struct verify {
 	const struct mount *mount;
@@ -32,6 +34,7 @@ struct verify {
 	char tail_h[SEAL_ROOM]; /* the hash of that line */
 	bool tail_seen;
 	uint64_t read;    /* lines of the file before the present one, blank ones too */
+	uint64_t blanks;  /* how many of those, at their end, are blank */
 	bool cluster;     /* the log is a host's copy, which may begin anywhere and have gaps */
 	int64_t restores; /* of etcd, less those that were seen in the log */
 	uint64_t gaps, missing; /* how many gaps, and the lines in them */
@@ -162,6 +165,11 @@ static bool line_take(struct verify *verify, char *line, size_t len)
 {
 	if (verify->file)
 		line = saved_trim(line, &len);
+	verify->blanks = len == 0 ? verify->blanks + 1 : 0;
+	if (verify->blanks > BLANKS_MAX)
+		return verify_wrong(verify,
+			"it follows %d blank lines; verify an unchanged copy of audit.jsonl",
+			BLANKS_MAX);
 	if ((len > 0 || !verify->file) &&
 		(!line_check(verify, line, len) || !head_check(verify, line)))
 		return false;
