@@ -21,7 +21,7 @@ lokt_sources = files(
   'commands/prime.c', 'commands/renew.c', 'commands/unlock.c',
   'commands/acquire/acquire.c', 'commands/acquire/overdue.c', 'commands/acquire/private.c', 'commands/acquire/reason.c',
   'commands/acquire/requeue.c', 'commands/acquire/teller.c',
-  'commands/audit/audit.c', 'commands/audit/since.c', 'commands/audit/verify.c',
+  'commands/audit/audit.c', 'commands/audit/plain.c', 'commands/audit/since.c', 'commands/audit/verify.c',
   'commands/cron/conversion.c', 'commands/cron/cron.c', 'commands/cron/cron_account.c', 'commands/cron/cron_managers.c',
   'commands/cron/cron_paths.c', 'commands/cron/cron_schedule.c', 'commands/cron/cron_undo.c', 'commands/cron/crontab.c',
   'commands/cron/expression.c', 'commands/cron/guarded_command.c', 'commands/cron/job_name.c', 'commands/cron/named_scripts.c',

@@ -15,7 +15,7 @@
 #include "core/base/err.h"
 #include "explain/event.h"
 
-/* A callback for history_since(). `data` points to a lock's name, a `const char *`. Sets that name to NULL if the event
+/* A callback for history_each(). `data` points to a lock's name, a `const char *`. Sets that name to NULL if the event
  * concerns the lock. */
 static bool name_see(cJSON *event, void *data)
 {
@@ -26,7 +26,7 @@ static bool name_see(cJSON *event, void *data)
 	return false;
 }
 
-/* Returns true if `word` is the name of a job that has a record, or of a lock in the audit log. */
+/* Returns true if `word` is the name of a job that has a record, or of a lock near the end of the audit log. */
 static bool is_known(const char *word, const char *where)
 {
 	struct mount mount;
@@ -36,7 +36,7 @@ static bool is_known(const char *word, const char *where)
 	const bool remembered = records_have(&mount, word);
 
 	if (!remembered)
-		history_since(&mount, &(struct bookmark){0}, word, name_see, &word);
+		history_each(&mount, word, name_see, &word);
 	return remembered || !word;
 }
 

@@ -1,0 +1,20 @@
+/* Parses the usual line of the log, which has only whole numbers and ASCII strings without escapes. It allocates nothing, and so
+ * takes a tenth of the time of json_parse(). */
+#ifndef TOOLS_AUDIT_PLAIN_H
+#define TOOLS_AUDIT_PLAIN_H
+
+#include <stddef.h>
+
+#include <cjson/cJSON.h>
+
+/* The memory of a parsed line. */
+struct plain {
+	cJSON object, members[40];
+	char text[1024];
+};
+
+/* Returns the object that json_parse() would, but inside `plain`, so it must not be deleted. Returns NULL if the `len` bytes of
+ * `line` are not such a line. They must be followed by a NUL. */
+const cJSON *plain_parse(struct plain *plain, const char *line, size_t len);
+
+#endif
