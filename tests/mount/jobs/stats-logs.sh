@@ -51,6 +51,7 @@ ASKED     WHO                                     WAIT HOLD  OUTCOME
 
 . waited  # held  x refused  ? end unknown
 A column is 13 s; idle time is left out.
+ada waited longest: 60s from 2026-01-28 20:01:00 (granted).
 The log begins at 2026-01-28 20:00:00 UTC and has 1 gap.
 The history is complete since 2026-01-28 20:10:00 UTC.
 END
@@ -67,6 +68,16 @@ echo '{"version":1}' >"$M/status.json"
 	line 3 10 acquire '"name":"x","owner":"third","token":2,"waited_ms":0'
 } >"$M/audit.jsonl"
 same "the order" "first second third" "$(stats '.timeline[].owner' x)"
+
+# ---- the longest wait is named, although it was cancelled and has left the timeline ----
+{
+	line 1 30 deny '"name":"x","owner":"bob","uid":7,"reason":"cancelled","waited_ms":600000'
+	for i in $(seq 2 20); do line "$i" 40 acquire "$x,\"token\":$i,\"waited_ms\":$i"; done
+} >"$M/audit.jsonl"
+code 0 stats x
+told "bob waited longest: 10m from 2026-01-28 20:20:00 (cancelled)."
+same "the longest wait" "bob 7 600000 cancelled" "$(stats '.longest_wait | .owner, .uid, .waited_ms, .reason' x)"
+same "the longest wait since a time" "ada 20" "$(stats '.longest_wait | .owner, .waited_ms' x --since 2026-01-28T20:35Z)"
 
 # ---- the name with the most waiting is dropped early, comes back, and is still counted exactly ----
 awk -v form="$(line %d 00 acquire '"name":"%s","token":%d,"waited_ms":%d')" 'BEGIN {

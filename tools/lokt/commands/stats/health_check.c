@@ -28,6 +28,7 @@ static const struct verdict stale = {CODE_NOT_FOUND, "unavailable", "unknown, no
 void health_check_add(
 	struct health_check *check, const struct run *run, const struct coverage *coverage)
 {
+	check->settled &= !run->grant_unread;
 	check->running += run->state == RUN_HELD;
 	check->abandoned += run_is_abandoned(run);
 	if (run->state == RUN_HELD && run->held_ms > check->held_ms)
@@ -42,6 +43,7 @@ void health_check_add(
 	check->last = *run;
 	check->gaps = coverage->gaps;
 	if (run_result(run) == RUN_SUCCEEDED) {
+		check->settled = !run->grant_unread;
 		check->success = *run;
 		check->success_ms = run_end_ms(run);
 	} else if (run_result(run) == RUN_UNTOLD) {
@@ -80,6 +82,16 @@ static const struct verdict *last_judge(
 static bool log_covers(const struct coverage *log, int64_t from_ms)
 {
 	return !log->broken && (log->complete_ms <= from_ms || (log->first_seq <= 1 && !log->gaps));
+}
+
+bool health_check_is_settled(
+	const struct health_check *check, const struct stats_query *query, int64_t within_ms)
+{
+	const int64_t from_ms = query->now_ms - within_ms;
+
+	return check->settled &&
+		(!within_ms || check->success_ms >= from_ms ||
+			log_covers(&query->coverage, from_ms));
 }
 
 /* Returns the verdict for --within: whether a run has succeeded in the last `within_ms`. One success is enough, unless

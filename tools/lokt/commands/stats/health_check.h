@@ -16,6 +16,8 @@ struct verdict {
 struct health_check {
 	const char *name;
 	bool logged; /* true if the name occurs at all in the audit log or status.json */
+	/* True if a success was read, and the grants of that run and of all later ones. Earlier lines add nothing then. */
+	bool settled;
 	struct run last, success; /* the last run that ended, and the last that succeeded */
 	/* When the last successful run ended, in ms since 1970, or 0. It can be set while `success` is empty, because
 	 * jobs.json may have only the time of that run. */
@@ -32,6 +34,10 @@ struct health_check {
  * has been read so far. */
 void health_check_add(
 	struct health_check *check, const struct run *run, const struct coverage *coverage);
+
+/* Returns true if no line before the part of the audit log that was read could change the verdict. */
+bool health_check_is_settled(
+	const struct health_check *check, const struct stats_query *query, int64_t within_ms);
 
 /* Lowers health_check::success_ms to the time of the last success in jobs.json (`records`), if that is earlier. Call it if
  * the hold may have outlasted the successful command (run::lingered). The time from the audit log is then the end of the

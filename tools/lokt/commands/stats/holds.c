@@ -12,6 +12,7 @@ struct known_hold {
 	uint64_t token;
 	uint32_t outcome; /* reported before the hold ended, or OUTCOME_NONE */
 	bool job;         /* true unless the log shows that the hold is a lease */
+	bool grant_unread;
 };
 
 static int token_compare(const void *left, const void *right)
@@ -33,7 +34,7 @@ static struct known_hold *hold_find(const struct holds *holds, uint64_t token)
  * if it has none yet. Returns false if there is no memory. */
 static bool hold_keep(struct holds *holds, struct known_hold *hold, const struct run *run)
 {
-	const struct known_hold news = {run->token, run->outcome, !run->lease};
+	const struct known_hold news = {run->token, run->outcome, !run->lease, run->grant_unread};
 
 	if (hold) {
 		*hold = news;
@@ -76,6 +77,7 @@ bool holds_note(struct holds *holds, struct run *run)
 		return true;
 	struct known_hold *hold = hold_find(holds, run->token);
 
+	run->grant_unread = run->state != RUN_GRANTED && (!hold || hold->grant_unread);
 	if (run->state == RUN_GRANTED || run->state == RUN_OUTCOME)
 		return hold_keep(holds, hold, run);
 	run->counted = hold && hold->outcome > OUTCOME_EXIT;

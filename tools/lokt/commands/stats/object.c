@@ -153,6 +153,19 @@ static void recent_runs_write(struct text *text, const struct recent_runs *recen
 	text_key_u64(text, "omitted", recent->omitted);
 }
 
+/* Appends who waited, from when and for how long. */
+static void wait_write(struct text *text, const struct run *run)
+{
+	text_put(text, "{");
+	text_key_time(text, "since", run->at_ms - run->waited_ms);
+	duration_write(text, "waited_ms", run->waited_ms);
+	string_write(text, "owner", run->owner);
+	text_key_u64(text, "uid", (uint64_t)run->uid);
+	string_write(text, "host", run->host);
+	string_write(text, "reason", run->reason);
+	text_put(text, "}");
+}
+
 bool report_print(struct text *text)
 {
 	const bool whole = !text->failed;
@@ -175,6 +188,10 @@ bool object_print(const struct stats_query *query)
 	rows_write(&text, &query->tally);
 	if (*query->target.name)
 		recent_runs_write(&text, &query->recent);
+	if (query->longest_wait.waited_ms > 0) {
+		text_key(&text, "longest_wait");
+		wait_write(&text, &query->longest_wait);
+	}
 	text_put(&text, "}\n");
 	return report_print(&text);
 }

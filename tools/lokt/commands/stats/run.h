@@ -58,6 +58,7 @@ struct run {
 	/* True if the job's command may have ended before its hold did. Either the audit log shows that, or the log no
 	 * longer has the grant. */
 	bool lingered;
+	bool grant_unread; /* true if the hold's grant is not in the part of the log that was read */
 	/* True if this is a freeze of many locks (a prefix or @all) that skips the locks which are declared for other
 	 * teams. */
 	bool spares;

@@ -15,8 +15,12 @@
 #include "base/moment.h"
 #include "base/output.h"
 #include "client/freeze.h"
+#include "client/log/history.h"
 #include "holds.h"
 #include "line.h"
+
+#define REACH_LEAST (256 * 1024) /* bytes of the first trial pass */
+#define REACH_GROWTH 8
 
 #define PROGRESS_AFTER_MS 500
 #define PROGRESS_EVERY_MS 100
@@ -26,6 +30,10 @@
 /* The state of one pass over the audit log. */
 struct pass {
 	struct stats_query *query;
+	int fd;       /* audit.jsonl */
+	off_t from;   /* the pass skips the lines that begin before this offset */
+	bool trial;   /* it counts nothing, and only finds out whether `from` is early enough */
+	bool lacking; /* the result of a trial: earlier lines are needed */
 	uint64_t last_seq;  /* the number of the log's last line, according to status.json */
 	const char *last_h; /* that line's hash, since a restored cluster repeats line numbers */
 	uint64_t lines, bytes, size;
@@ -68,23 +76,48 @@ static void coverage_note(struct coverage *coverage, const struct line *line, en
 	coverage->last_seq = line->seq;
 }
 
+/* Returns true if the report on `run` needs lines that the pass has not read. A hold that has ended needs its grant. A current
+ * hold needs it only in the timeline of its lock, so that a leader who has held a lock for months does not slow every
+ * report. A freeze is drawn from its first line, and a later line does not show whether it renews one. */
+static bool run_lacks_lines(const struct stats_query *query, const struct run *run)
+{
+	const bool named = *query->target.name;
+
+	if (run->state == RUN_HELD)
+		return named && run->grant_unread;
+	if (run_is_freeze(run))
+		return named || (query->see && run->state != RUN_FROZEN);
+	return run->grant_unread;
+}
+
+static bool target_has(const struct target *target, const char *name, const struct run *run)
+{
+	return strcmp(name, target->name) == 0 || strcmp(name, target->link) == 0 ||
+		(run_is_freeze(run) && freeze_covers(name, target->name));
+}
+
 /* Passes a run of the lock `name` to the query's callback, if there is one. Otherwise adds the run to the tally and the
  * timeline, as far as the query asks for that lock. `early` is true if the run's log line is older than --since. */
-static void name_note(
-	struct stats_query *query, const char *name, const struct run *run, bool early)
+static void name_note(struct pass *pass, const char *name, const struct run *run, bool early)
 {
+	struct stats_query *query = pass->query;
 	const struct target *target = &query->target;
 
+	if (*target->name && !target_has(target, name, run))
+		return;
+	if (pass->trial && !query->suffices) {
+		pass->lacking |= !early && run_lacks_lines(query, run);
+		return;
+	}
 	if (query->see) {
 		query->see(name, run, query->data);
 		return;
 	}
 	if (*target->name) {
-		if (strcmp(name, target->name) != 0 && strcmp(name, target->link) != 0 &&
-			!(run_is_freeze(run) && freeze_covers(name, target->name)))
-			return;
 		name = target->name;
 		recent_runs_add(&query->recent, run, early);
+		if (!early && run->waited_ms > query->longest_wait.waited_ms)
+			query->longest_wait = *run;
 	}
 	if (!early)
 		tally_add(&query->tally, name, run);
@@ -96,7 +129,18 @@ static void present_see(const char *name, const struct run *run, void *data)
 	struct run known = *run;
 
 	holds_note(&pass->holds, &known);
-	name_note(pass->query, name, &known, false);
+	name_note(pass, name, &known, false);
+}
+
+/* Stands in for the skipped grant of a current holder, so that the callback knows who was in the way of later requests. */
+static void old_grant_see(const char *name, const struct run *run, void *data)
+{
+	const struct stats_query *query = data;
+	struct run grant = *run;
+
+	grant.state = RUN_GRANTED;
+	if (run->state == RUN_HELD && run->at_ms < query->since_ms)
+		query->see(name, &grant, query->data);
 }
 
 /* Returns true if a log line is older than --since, and so is not counted. A line that undoes a grant (run::returned)
@@ -124,7 +168,7 @@ static bool line_take(struct pass *pass, const char *text, size_t len)
 		strcpy(names, line.run.names);
 		for (const char *name; (name = strsep(&rest, line.run.group ? "+" : ""));)
 			if (*name)
-				name_note(pass->query, name, &line.run, early);
+				name_note(pass, name, &line.run, early);
 	}
 	pass->bytes += len + 1;
 	if (++pass->lines % PROGRESS_LINES == 0)
@@ -132,64 +176,107 @@ static bool line_take(struct pass *pass, const char *text, size_t len)
 	return kind == LINE_BAD || line.seq != pass->last_seq || !strstr(text, pass->last_h);
 }
 
-/* Reads audit.jsonl, and passes its lines to line_take(). Returns 0 or an errno. */
+/* Passes the lines from pass::from on to line_take(). Returns 0 or an errno. */
 static int log_read(struct pass *pass)
 {
-	char path[PATH_MAX], *text;
-	const int err = mount_path(&pass->query->target.mount, "", "audit.jsonl", path);
-	const int fd = err ? -1 : open(path, O_RDONLY | O_CLOEXEC);
 	struct lines lines;
 	struct stat st;
+	char *text;
 	size_t len;
-	int more;
 
-	if (fd < 0)
-		return err ? err : errno;
-	pass->size = hints_are_wanted() && fstat(fd, &st) == 0 ? (uint64_t)st.st_size : 0;
-	lines_init(&lines, fd);
-	while ((more = lines_next(&lines, &text, &len)) > 0 && line_take(pass, text, len))
+	if (lseek(pass->fd, MAX(pass->from - 1, 0), SEEK_SET) < 0)
+		return errno;
+	if (hints_are_wanted() && fstat(pass->fd, &st) == 0)
+		pass->size = (uint64_t)MAX(st.st_size - pass->from, 0);
+	lines_init(&lines, pass->fd);
+	int more = pass->from > 0 ? lines_next(&lines, &text, &len) : 1; /* the cut line */
+
+	while (more > 0 && (more = lines_next(&lines, &text, &len)) > 0 &&
+		line_take(pass, text, len))
 		continue;
 	more = more < 0 ? errno : 0;
 	progress_erase(pass);
 	lines_finish(&lines);
-	close(fd);
 	return more;
 }
 
-/* Processes the runs in the log, and then the current holders, waiters and freezes in `status`. Returns 0 or an
- * errno. */
-static int pass_run(struct stats_query *query, const cJSON *status)
+/* Processes the runs in the log, and then the current holders, waiters and freezes in `status`. The caller sets the members of
+ * `pass` up to `trial`, and zeros the rest. Returns 0 or an errno. */
+static int pass_run(struct pass *pass, const cJSON *status)
 {
-	struct pass pass = {.query = query,
-		.last_seq = (uint64_t)json_int(json_object(status, "log"), "seq", 0),
-		.last_h = json_text(json_object(status, "log"), "h"),
-		.progress_ms = monotonic_ms() + PROGRESS_AFTER_MS};
-	int err;
+	struct stats_query *query = pass->query;
+	struct coverage *coverage = &query->coverage;
 
-	query->coverage = (struct coverage){0};
-	err = log_read(&pass);
-	query->coverage.broken |= query->coverage.last_seq < pass.last_seq;
+	pass->last_seq = (uint64_t)json_int(json_object(status, "log"), "seq", 0);
+	pass->last_h = json_text(json_object(status, "log"), "h");
+	pass->progress_ms = monotonic_ms() + PROGRESS_AFTER_MS;
+	*coverage = (struct coverage){0};
+	if (pass->from > 0 && query->see && !pass->trial)
+		present_each(status, query->now_ms, old_grant_see, query);
+	const int err = log_read(pass);
+
+	coverage->broken |= coverage->last_seq < pass->last_seq;
+	pass->lacking |= coverage->first_seq == 0 || coverage->first_seq > pass->last_seq;
 	if (err == 0)
-		present_each(status, query->now_ms, present_see, &pass);
-	holds_finish(&pass.holds);
+		present_each(status, query->now_ms, present_see, pass);
+	holds_finish(&pass->holds);
 	return err == 0 && query->tally.failed ? ENOMEM : err;
+}
+
+/* Returns the offset in the log `fd` from which on it has all the lines that the query needs. A trial of more than a quarter of
+ * the log would save too little. */
+static off_t start_find(struct stats_query *query, const cJSON *status, int fd)
+{
+	const off_t old = query->since_ms ? history_offset_before(fd, query->since_ms) : 0;
+	struct stat st;
+
+	if ((old == 0 && !query->suffices) || fstat(fd, &st) < 0)
+		return 0;
+	for (off_t reach = MAX(old ? st.st_size - old : 0, REACH_LEAST); reach <= st.st_size / 4;
+		reach *= REACH_GROWTH) {
+		struct pass pass = {
+			.query = query, .fd = fd, .from = st.st_size - reach, .trial = true};
+		const int err = pass_run(&pass, status);
+
+		if ((!query->suffices || query->suffices(query->data)) && !pass.lacking && !err)
+			return pass.from;
+	}
+	return 0;
+}
+
+/* Counts the runs in audit.jsonl and in `status`. Returns 0 or an errno. */
+static int runs_count(struct stats_query *query, const cJSON *status)
+{
+	char path[PATH_MAX];
+	int err = mount_path(&query->target.mount, "", "audit.jsonl", path);
+	const int fd = err ? -1 : open(path, O_RDONLY | O_CLOEXEC);
+
+	if (fd < 0)
+		return err ? err : errno;
+	const struct pass fresh = {.query = query, .fd = fd, .from = start_find(query, status, fd)};
+	struct pass pass = fresh;
+
+	err = pass_run(&pass, status);
+	if (err == 0 && query->tally.overflowed) {
+		tally_restart(&query->tally);
+		pass = fresh;
+		err = pass_run(&pass, status);
+	}
+	close(fd);
+	return err;
 }
 
 int stats_query_run(struct stats_query *query)
 {
 	cJSON *status = mount_status_read(&query->target.mount, NULL);
-	int err;
 
 	tally_init(&query->tally);
 	if (!status)
 		return errno;
 	if (!moment_parse(json_text(status, "now"), MOMENT_LAST, &query->now_ms))
 		query->now_ms = moment_now_ms();
-	err = pass_run(query, status);
-	if (err == 0 && query->tally.overflowed) {
-		tally_restart(&query->tally);
-		err = pass_run(query, status);
-	}
+	const int err = runs_count(query, status);
+
 	cJSON_Delete(status);
 	tally_sort(&query->tally);
 	recent_runs_close(&query->recent, query->since_ms);

@@ -2,7 +2,10 @@
  *
  * The log records past runs, but does not list waiters, and may no longer reach back to the grant of an old hold. So
  * the current holders and waiters come from status.json. The query reads status.json first, which names the log's last
- * line. The query then reads the log only up to that line, so both sources describe the same moment. */
+ * line. The query then reads the log only up to that line, so both sources describe the same moment.
+ *
+ * If the question is about recent runs, trial passes over ever longer ends of the log find one that has all the lines needed.
+ * Only that end is then counted. */
 #ifndef TOOLS_STATS_QUERY_H
 #define TOOLS_STATS_QUERY_H
 
@@ -11,7 +14,7 @@
 #include "recent_runs.h"
 #include "tally.h"
 
-/* Describes which period the audit log covers, and whether it has gaps. Times are milliseconds since 1970, or 0 if the
+/* Describes the part of the audit log that was read: which period it covers, and whether it has gaps. Times are milliseconds since 1970, or 0 if the
  * log is empty. */
 struct coverage {
 	uint64_t first_seq, last_seq;
@@ -33,6 +36,9 @@ struct stats_query {
 	/* An optional callback. If it is set, the query counts nothing, and passes the events of all locks to the
 	 * callback instead: first those in the audit log, then those in status.json. */
 	present_visit *see;
+	/* An optional callback. If it is set, `see` also gets the events of each trial pass. This callback then forgets them,
+	 * and returns true if they were enough. */
+	bool (*suffices)(void *data);
 	void *data;
 
 	/* The members from here on are the output, which stats_query_run() sets. */
@@ -41,6 +47,8 @@ struct stats_query {
 	struct tally tally;
 	/* The lock's latest runs, for its timeline. It is filled in only if `target` names one lock. */
 	struct recent_runs recent;
+	/* That lock's longest wait, however it ended, and even if it has not. Its waited_ms is 0 if nobody waited. */
+	struct run longest_wait;
 };
 
 /* Reads status.json and the log, and fills in the query's output members, which must start as zeros. Returns 0 or an

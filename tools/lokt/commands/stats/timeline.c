@@ -179,6 +179,19 @@ static void legend_print(const struct layout *layout)
 		layout->axis.shortened ? "; idle time is left out" : "");
 }
 
+/* Says who waited longest, since that wait may be too old for the timeline. */
+static void longest_wait_print(const struct run *run)
+{
+	char who[LABEL_TEXT], waited[CELL_TEXT], asked[CELL_TEXT];
+	const char *end = run->state == RUN_WAITING ? "still waiting" : "granted";
+
+	who_write(who, run);
+	cell_duration(waited, run->waited_ms);
+	when_write(asked, run->at_ms - run->waited_ms, "%F %T");
+	prose("%s waited longest: %s from %s (%s).\n", who, waited, asked,
+		run->state == RUN_REFUSED ? run->reason : end);
+}
+
 void timeline_print(const struct stats_query *query, int width)
 {
 	struct layout layout = {.who = sizeof("WHO") - 1, .note = sizeof("OUTCOME") - 1};
@@ -194,4 +207,6 @@ void timeline_print(const struct stats_query *query, int width)
 			recent->omitted);
 	putchar('\n');
 	legend_print(&layout);
+	if (query->longest_wait.waited_ms > 0)
+		longest_wait_print(&query->longest_wait);
 }
