@@ -16,7 +16,7 @@ export class ApiError extends Error {
 	}
 }
 
-/** Ends the reads that still wait for a node which the feed has left. */
+/** Ends the reads that still wait for a node which the feed has left, unless they are meant for one node. */
 let reads = new AbortController();
 let followed = -1;
 on('status', (status) => {
@@ -33,10 +33,11 @@ on('status', (status) => {
  * @param {{body?: unknown, node?: number, version?: number}} [options] `version` becomes If-Match.
  * @returns {Promise<any>}
  */
-export async function request(method, path, { body, node = cluster?.node_id, version } = {}) {
-	const origin = cluster && node !== undefined ? originOf(cluster.nodes[node]) : location.origin;
-	const moved = reads.signal;
-	const signal = method === 'GET' ? AbortSignal.any([moved, AbortSignal.timeout(READ_MS)]) : AbortSignal.timeout(CHANGE_MS);
+export async function request(method, path, { body, node, version } = {}) {
+	const origin = cluster ? originOf(cluster.nodes[node ?? cluster.node_id]) : location.origin;
+	const moved = method === 'GET' && node === undefined ? reads.signal : undefined;
+	const timeout = AbortSignal.timeout(method === 'GET' ? READ_MS : CHANGE_MS);
+	const signal = moved ? AbortSignal.any([moved, timeout]) : timeout;
 	const headers = new Headers(body ? { 'Content-Type': 'application/json' } : {});
 	if (version) headers.set('If-Match', `"${version}"`);
 	let response, answer;
@@ -44,7 +45,7 @@ export async function request(method, path, { body, node = cluster?.node_id, ver
 		response = await fetch(origin + path, { method, headers, signal, credentials: 'include', cache: 'no-store', body: JSON.stringify(body) });
 		answer = JSON.parse(await response.text() || '{}');
 	} catch {
-		if (method === 'GET' && moved.aborted) return request(method, path);
+		if (moved?.aborted) return request(method, path);
 		throw new ApiError(`The node at ${origin} did not answer. The request may still have taken effect, so check before you try again.`, 0);
 	}
 	if (!response.ok) throw new ApiError(answer.error ?? response.statusText, response.status, answer.field);
