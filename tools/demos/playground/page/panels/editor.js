@@ -11,9 +11,14 @@ const name = find(dialog, 'input');
 const description = find(dialog, 'textarea[name=description]');
 const status = find(dialog, 'select');
 const metadata = find(dialog, 'textarea[name=metadata]');
-/** @type {?Item} */
+const fields = [name, description, status, metadata];
+/** The version that the visitor edits, or null for a new item. @type {?Item} */
 let current = null;
-let changed = () => {};
+/** What the fields held before the visitor changed them. @type {string[]} */
+let original = [];
+/** One opening of the dialog. A reply may come after the next opening, and must leave that alone. A new item gets its `id` here,
+ * so that saving it again after a lost reply makes no second item. */
+let opening = { id: '', changed: () => {} };
 let deleting = false;
 
 /** Shows or clears a field's error. Returns true if there is none. @param {HTMLInputElement|HTMLTextAreaElement} field @param {string} error */
@@ -24,6 +29,7 @@ function mark(field, error) {
 }
 
 const checkName = () => mark(name, name.value.trim() ? '' : 'The name is empty. Type at least one character.');
+const typed = () => fields.map((field) => field.value);
 const readMetadata = () => JSON.parse(metadata.value.trim() || '{}');
 
 function checkMetadata() {
@@ -35,10 +41,10 @@ function checkMetadata() {
 	}
 }
 
-/** Shows a failed request inside the dialog, which keeps what was typed. @param {any} error */
-function refuse(error) {
-	if (!dialog.open) throw error;
-	show(dialog, '.refusal', error.status === 412 ? 'Nothing was changed, because someone has saved a newer version. Load it, then try again.' : capital(error.message));
+/** Shows a failed request inside the dialog, which keeps what was typed. @param {typeof opening} asker @param {any} error */
+function refuse(asker, error) {
+	if (asker !== opening || !dialog.open) throw error;
+	show(dialog, '.refusal', error.status === 412 ? 'Nothing was changed, because someone has saved a newer version. Load it, which keeps your changes, then try again.' : capital(error.message));
 	find(dialog, '.reload').hidden = error.status !== 412;
 }
 
@@ -56,14 +62,20 @@ const copies = ({ nodes }) => nodes.map(({ id, version }) => tinted(id, `Node ${
 const history = ({ versions }) => versions.toSorted((a, b) => b.version - a.version).map((item) =>
 	make('li', {}, [`v${item.version}`, clock(item.updated_at), item.name, item.status, item.description].filter(Boolean).join(' · ')));
 
-/** @param {?Item} item */
+/** @param {?Pick<Item, 'name'|'description'|'status'|'metadata'>} item */
+const textsOf = (item) => (item ? [item.name, item.description, item.status, JSON.stringify(item.metadata)] : ['', '', 'Draft', '{}']);
+
+/** Shows a version of the item. The fields that the visitor has changed keep their text. @param {?Item} item */
 function fill(item) {
 	current = item;
 	deleting = false;
-	name.value = item?.name ?? '';
-	description.value = item?.description ?? '';
-	status.value = item?.status ?? 'Draft';
-	metadata.value = item ? JSON.stringify(item.metadata) : '{}';
+	textsOf(item).forEach((text, index) => {
+		const field = fields[index];
+		const kept = field.value === original[index] ? undefined : field.value;
+		field.value = text;
+		original[index] = field.value; // A field may change line breaks.
+		field.value = kept ?? text;
+	});
 	mark(name, '');
 	mark(metadata, '');
 	show(dialog, 'h2', item ? `Item ${item.id.slice(0, 8)}, version ${item.version}` : 'New item');
@@ -71,32 +83,66 @@ function fill(item) {
 	show(dialog, '.delete', 'Delete');
 	find(dialog, '.reload').hidden = true;
 	find(dialog, '.stored').hidden = find(dialog, '.delete').hidden = !item;
-	name.focus();
 	if (!item) return;
 	showPart(item, 'replication', '.copies', copies);
 	showPart(item, 'history', '.history', history);
 }
 
-/** @param {string} method @param {string} message @param {object} [body] */
-function send(method, message, body) {
-	return request(method, current ? `/api/items/${current.id}` : '/api/items', { body, version: current?.version }).then(() => {
-		dialog.close();
-		changed();
+/** Creates an item. If an earlier attempt has done so unnoticed, it updates that one.
+ * @param {typeof opening} asker @param {Pick<Item, 'name'|'description'|'status'|'metadata'>} body @returns {Promise<Item>} */
+async function create(asker, body) {
+	try {
+		return await request('POST', '/api/items', { body: { ...body, id: asker.id } });
+	} catch (error) {
+		if (/** @type {any} */ (error).status !== 409) throw error;
+	}
+	const [first] = (await get(`/api/items/${asker.id}/history`)).versions;
+	if (textsOf(first).every((text, index) => text === textsOf(body)[index])) return first;
+	return request('PUT', `/api/items/${asker.id}`, { body, version: first.version });
+}
+
+/** Awaits a change, and closes the dialog, unless the visitor has typed on since.
+ * @param {Promise<Item>} change @param {string} message @param {boolean} [deletes] */
+function finish(change, message, deletes) {
+	const asker = opening;
+	const sent = typed();
+	return change.then((item) => {
+		if (asker === opening && !deletes && typed().some((text, index) => text !== sent[index])) {
+			original = sent;
+			fill(item);
+		} else if (asker === opening) {
+			dialog.close();
+		}
+		asker.changed();
 		return message;
-	}, refuse);
+	}, (error) => refuse(asker, error));
 }
 
 async function save() {
 	if (!checkName()) return name.focus();
 	if (!checkMetadata()) return metadata.focus();
 	const body = { name: name.value, description: description.value, status: status.value, metadata: readMetadata() };
-	return send(current ? 'PUT' : 'POST', `Saved ${body.name}`, body);
+	return finish(current ? request('PUT', `/api/items/${current.id}`, { body, version: current.version }) : create(opening, body), `Saved ${body.name}`);
 }
 
-/** Opens the dialog. @param {?Item} item Null for a new one. @param {() => void} onChange Runs after a save or a delete. */
-export function edit(item, onChange) {
-	changed = onChange;
+function reload() {
+	const asker = opening;
+	return get(`/api/items/${asker.id}`).then((item) => {
+		if (asker !== opening) return;
+		fill(item);
+		name.focus();
+	}, (error) => refuse(asker, error));
+}
+
+/** Browsers offer crypto.randomUUID() only on localhost or with TLS. */
+const newId = () => [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+
+/** Opens the dialog. @param {?Item} item Null for a new one. @param {() => void} changed Runs after a save or a delete. */
+export function edit(item, changed) {
+	opening = { id: item?.id ?? newId(), changed };
+	original = typed();
 	fill(item);
+	for (const button of dialog.querySelectorAll('button')) button.ariaBusy = null;
 	dialog.showModal();
 }
 
@@ -107,9 +153,9 @@ find(dialog, 'form').onsubmit = (event) => {
 	act(find(dialog, '.save'), save);
 };
 find(dialog, '.cancel').onclick = () => dialog.close();
-onClick(find(dialog, '.reload'), () => get(`/api/items/${current?.id}`).then(fill, refuse));
+onClick(find(dialog, '.reload'), reload);
 onClick(find(dialog, '.delete'), async () => {
-	if (deleting) return send('DELETE', `Deleted ${current?.name}`);
+	if (deleting) return finish(request('DELETE', `/api/items/${opening.id}`, { version: current?.version }), `Deleted ${current?.name}`, true);
 	deleting = true;
 	show(dialog, '.delete', 'Delete permanently');
 });
