@@ -203,10 +203,10 @@ async function narrow() {
 	await sees(page, '#shell', 'What you can do');
 	await shoot(page, 'narrow-explain', false);
 	const output = page.locator('#shell samp').first();
-	const purposes = [...(await output.textContent()).matchAll(/^ {2}lokt .* {2}(\S.*)$/gm)];
+	const purposes = [...(await output.textContent()).matchAll(/^ {2}LOKT_MOUNT=.* {2}(\S.*)$/gm)];
 	const indents = new Set();
 	for (const [, purpose] of purposes) for (const line of await linesOf(output, purpose)) indents.add(line.left);
-	const [command] = await linesOf(output, 'lokt guard');
+	const command = await output.locator('kbd').first().boundingBox();
 	await click(page, 'Unfreeze', '.held');
 
 	await click(page, 'Kill node 1', '#dock');
@@ -218,7 +218,7 @@ async function narrow() {
 	const fits = lines.length === 1 && lines[0].width <= await button.evaluate((each) => each.clientWidth);
 	await button.click();
 	await agreed(page);
-	assert.deepEqual({ indented: indents.size === 1 && [...indents][0] > command.left, fits }, { indented: true, fits: true });
+	assert.deepEqual({ indented: indents.size === 1 && [...indents][0] > command.x, fits }, { indented: true, fits: true });
 	await page.close();
 }
 

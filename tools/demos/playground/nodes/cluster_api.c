@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/json_exact.h"
+#include "directory.h"
 #include "etcd.h"
 #include "base/output.h"
 #include "playground/web/events.h"
@@ -20,15 +21,25 @@
 #define REPLY_MS 250     /* a node that ends or pauses itself gets this long to reply */
 
 static int own_id;
+static const char *start_command;
 
 static void health_get(struct http_request *request)
 {
 	http_json(request, 200, view_health(own_id));
 }
 
+/* The status includes the command that starts the playground, because the page needs it when it can no longer ask. */
+static cJSON *status_make(void)
+{
+	cJSON *json = view_status(own_id);
+
+	cJSON_AddStringToObject(json, "start_command", start_command);
+	return json;
+}
+
 static void status_get(struct http_request *request)
 {
-	http_json(request, 200, view_status(own_id));
+	http_json(request, 200, status_make());
 }
 
 /* Returns true if the web server of another node runs, or is about to. */
@@ -167,7 +178,7 @@ static void election_post(struct http_request *request)
 static void status_publish(void)
 {
 	static char *last;
-	cJSON *json = view_status(own_id);
+	cJSON *json = status_make();
 	char *text = json_format(json);
 
 	if (text && (!last || strcmp(text, last) != 0))
@@ -193,6 +204,7 @@ static bool cluster_start(const struct web_options *options)
 	pthread_t thread;
 
 	own_id = options->node_id;
+	start_command = directory_start_command();
 	status_publish();
 	if (report_start(own_id) && pthread_create(&thread, NULL, stream_main, NULL) == 0)
 		return true;

@@ -17,6 +17,7 @@
 #include "parts.h"
 #include "plumbing.h"
 #include "playground/security/secrets.h"
+#include "playground/security/settings.h"
 #include "relay.h"
 #include "storage_api.h"
 #include "base/system.h"
@@ -127,4 +128,25 @@ const char *directory_command(const char *action)
 	return str("%s demo playground %s --dir %s",
 		word_quote(words[0], program_find(lokt, "lokt") ? lokt : "lokt"), action,
 		word_quote(words[1], board_dir));
+}
+
+const char *directory_start_command(void)
+{
+	const int ports[NODES] = {board->nodes[0].port, board->nodes[1].port, board->nodes[2].port};
+	const char *access = board->auth ? " --auth" : "", *line = "";
+
+	if (board->address) {
+		char address[16];
+
+		access = str(" --listen %s", address_text(address, board->address));
+	}
+	if (ports[1] == ports[0] + 1 && ports[2] == ports[0] + 2)
+		return directory_command(str("start --port %d%s", ports[0], access));
+	for (int id = 0; id < NODES; id++) {
+		const char *start = str("start --node-id %d --port %d --peers %d,%d%s", id,
+			ports[id], ports[id == 0 ? 1 : 0], ports[id == 2 ? 1 : 2], access);
+
+		line = str("%s%s%s", line, id > 0 ? " && " : "", directory_command(start));
+	}
+	return line;
 }

@@ -16,4 +16,8 @@ int directory_remove(void);
  * install. The result is valid until str_release(). */
 const char *directory_command(const char *action);
 
+/* Returns the shell line that starts all nodes again after a stop, with the same ports and logins. The result is valid until
+ * str_release(). */
+const char *directory_start_command(void);
+
 #endif

@@ -39,3 +39,21 @@ export async function act(button, work, result) {
 export function onClick(button, work, result) {
 	button.onclick = () => act(button, work, result);
 }
+
+/** Turns a button on or off. Unlike `disabled`, this leaves it the focus, which would otherwise pass to the next button.
+ * @param {HTMLElement} button @param {unknown} enabled */
+export function enable(button, enabled) {
+	button.ariaDisabled = enabled ? null : 'true';
+}
+
+// The first click may give a button another meaning, or put another button in its place. So a double click or a held key acts
+// only once, except on the buttons that turn pages.
+for (const type of /** @type {const} */ (['click', 'keydown'])) {
+	document.addEventListener(type, (event) => {
+		const button = /** @type {Element} */ (event.target).closest('button');
+		const repeated = event instanceof KeyboardEvent ? event.repeat && event.key === 'Enter' : event.detail > 1;
+		if (!button || !(repeated && !button.matches('.previous, .next') || type === 'click' && button.ariaDisabled)) return;
+		event.preventDefault();
+		event.stopPropagation();
+	}, { capture: true });
+}

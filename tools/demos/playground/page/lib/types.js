@@ -25,6 +25,7 @@
  * @property {boolean} quorum
  * @property {boolean} agree
  * @property {Member[]} nodes
+ * @property {string} start_command
  */
 
 /**

@@ -1,12 +1,13 @@
 // Draws the cluster panel. It shows whether the nodes' audit logs agree, and a card for each node with buttons that inject
 // faults. While the cards are out of view, a dock at the bottom of the window has the same buttons.
 /** @import { Member, Status, Topics } from '../lib/types.js' */
-import { onClick } from '../lib/action.js';
+import { enable, onClick } from '../lib/action.js';
 import { post } from '../lib/api.js';
 import { Comparison } from '../lib/comparison.js';
-import { find, list, show, stamp } from '../lib/dom.js';
+import { copyable } from '../lib/copy.js';
+import { find, list, make, show, stamp } from '../lib/dom.js';
 import { capital, count, number } from '../lib/format.js';
-import { on } from '../lib/live.js';
+import { cluster, on } from '../lib/live.js';
 import { answers, healthy, originOf } from '../lib/nodes.js';
 import { drawer, later } from '../lib/screen.js';
 
@@ -42,10 +43,11 @@ function verdict(status) {
 	return ['good', 'All three nodes agree', 'Lokt’s locks are files, and each node has a copy of them all. A change is committed once two nodes have saved it. Kill any node, even the one that served this page.'];
 }
 
-/** @param {string[]} verdict */
-function showVerdict([tone, headline, explanation]) {
+/** @param {?Status} status Null if no node answers. */
+function showVerdict(status) {
+	const [tone, headline, explanation] = status ? verdict(status) : ['bad', 'No node answers', 'Start the playground again, and this page will reconnect.'];
 	show(panel, '.verdict strong', headline, tone);
-	show(panel, '.verdict p', explanation);
+	show(panel, '.verdict p', [explanation, !status && cluster ? copyable(make('code', {}, cluster.start_command)) : '']);
 }
 
 /** Sends the action through another node, which survives to answer. @param {string} action @param {Member} node @param {Status} status */
@@ -68,7 +70,7 @@ function showButtons(card, node, status) {
 	cut.classList.toggle('danger', paused);
 	cut.title = paused ? 'End the node’s processes' : 'Cut the network between this node and the others';
 	for (const [button, action] of /** @type {const} */ ([[find(card, 'button.pause'), 'pause'], [cut, paused ? 'kill' : 'partition']])) {
-		button.disabled = node.state !== 'running' && action !== 'kill';
+		enable(button, node.state === 'running' || action === 'kill');
 		button.ariaLabel = `${button.textContent} node ${node.id}`;
 		onClick(button, () => control(action, node, status));
 	}
@@ -118,7 +120,7 @@ function showProof() {
 }
 
 const showCluster = drawer(panel, (/** @type {?Status} */ status) => {
-	showVerdict(status ? verdict(status) : ['bad', 'No node answers', 'Start the playground with "lokt demo playground start", and this page will reconnect.']);
+	showVerdict(status);
 	if (status) list(find(panel, '.nodes'), status.nodes, (node) => `${node.id}`, () => stamp(panel), (card, node) => showCard(card, node, status));
 	showProof();
 });

@@ -1,6 +1,6 @@
 // Draws the data explorer: a searchable, paged table of the database's items, and a list of the newest changes.
 /** @import { Change, Item } from '../lib/types.js' */
-import { onClick } from '../lib/action.js';
+import { enable, onClick } from '../lib/action.js';
 import { get, poll } from '../lib/api.js';
 import { find, list, make, show, stamp } from '../lib/dom.js';
 import { capital, clock, count, number } from '../lib/format.js';
@@ -75,8 +75,8 @@ async function load() {
 	const none = search.value || filter.value ? 'No item matches.' : 'There are no items yet. Create one, and all three nodes store it.';
 	show(panel, '.empty', total ? '' : none);
 	show(panel, '.total', (total > PAGE ? `${number(offset + 1)} to ${number(offset + items.length)} of ` : '') + count(total, 'item'));
-	find(panel, 'button.previous').disabled = offset === 0;
-	find(panel, 'button.next').disabled = offset + PAGE >= total;
+	enable(find(panel, '.previous'), offset > 0);
+	enable(find(panel, '.next'), offset + PAGE < total);
 }
 
 // No event comes when a node confirms a change later, so a table with an unconfirmed item is loaded again.

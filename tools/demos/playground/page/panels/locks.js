@@ -1,7 +1,7 @@
 // Shows the current locks with their holders and waiters, and the buttons that take, explain, freeze and break a lock.
 /** @import { ApiError } from '../lib/api.js' */
 /** @import { Job } from './shell.js' */
-import { act, onClick, reveal } from '../lib/action.js';
+import { act, enable, onClick, reveal } from '../lib/action.js';
 import { get, poll, post } from '../lib/api.js';
 import { find, list, show, stamp, tinted } from '../lib/dom.js';
 import { capital, number } from '../lib/format.js';
@@ -123,9 +123,9 @@ function showLock(row, { name, holders, waiters, freeze: frozen, cooldown }) {
 	show(row, '.cooldown', cooldown ? `This job ran recently, so scheduled runs are skipped for ${number(Math.ceil(cooldown.remaining_ms / 1000))} s more.` : '');
 	show(row, '.toggle', frozen ? 'Unfreeze' : 'Freeze');
 	onClick(find(row, '.toggle'), () => (frozen ? change('thaw', { name: frozen.name }) : freeze(name)));
-	find(row, 'button.why').disabled = name === '@all';
+	enable(find(row, '.why'), name !== '@all');
 	onClick(find(row, '.why'), () => why(name), shell);
-	find(row, 'button.break').disabled = !holders.length;
+	enable(find(row, '.break'), holders.length);
 	onClick(find(row, '.break'), () => change('break', { name, token: holders[0].token }));
 }
 
@@ -159,5 +159,5 @@ onClick(find(panel, '.deadlock'), deadlock, find(panel, '.outcome'));
 find(panel, 'input[name=files]').onchange = () => reveal(shell);
 
 on('status', drawer(panel, ({ nodes }) => {
-	for (const node of nodes) find(form, `button[value="${node.id}"]`).disabled = node.state !== 'running';
+	for (const node of nodes) enable(find(form, `button[value="${node.id}"]`), node.state === 'running');
 }));

@@ -1,6 +1,7 @@
 // Shows the user's role in the top bar, and runs the login dialog. The login is kept in a cookie that scripts cannot read.
 import { act } from '../lib/action.js';
 import { get, poll, post } from '../lib/api.js';
+import { copyable } from '../lib/copy.js';
 import { find, make, show } from '../lib/dom.js';
 import { capital } from '../lib/format.js';
 import { on } from '../lib/live.js';
@@ -24,7 +25,7 @@ const dialog = /** @type {HTMLDialogElement} */ (make('dialog', { id: 'login', '
 		...Object.keys(ROLES).map((role) => make('option', { value: role }, capital(role))))),
 	make('label', {}, 'Password', make('input', { type: 'password', autocomplete: 'current-password', required: '' })),
 	make('p', { class: 'hint' }, 'The passwords were printed in the terminal when the playground first started. To get new ones, run this there',
-		make('span', { class: 'unknown' }, ', with the playground’s directory as DIR'), ':', make('code', {}, 'lokt demo playground passwords --dir DIR')),
+		make('span', { class: 'unknown' }, ', with the playground’s directory as DIR'), ':', copyable(make('code', {}, 'lokt demo playground passwords --dir DIR'))),
 	make('p', { class: 'error', role: 'alert' }),
 	make('footer', { class: 'row' },
 		make('button', { class: 'primary' }, 'Log in'),

@@ -1,8 +1,8 @@
 // Draws the terminal of a panel. For each of the user's actions, newest first, it shows what was done, the command that the
 // node ran, and its output. If the panel has the switch "Use files instead of lokt", that replaces each command with the
 // equivalent file operations.
-import { act } from '../lib/action.js';
 import { request } from '../lib/api.js';
+import { copyable } from '../lib/copy.js';
 import { find, make, show } from '../lib/dom.js';
 import { inView } from '../lib/screen.js';
 
@@ -20,8 +20,11 @@ const IF_LOST = 'It was lokt that killed the job. With files alone, the job woul
 /** Matches the variables in front of a command, or the directory of lokt. */
 const LONG_PART = /(^LOKT_MOUNT=.*? LOKT_OWNER=\S+(?= )|\/[^\s']*(?=\/lokt )|(?<=')\/[^']*(?=\/lokt' ))/;
 
-/** Matches the second column in the advice of `lokt why`, which says what the command in the first column does. */
-const PURPOSE = /(?<=^What you can do:[^]*^ {2}\S.* {2})(\S+(?: \S+)*\n)/m;
+/** Matches a command that `lokt why` or a message advises, the gap after it, and the rest of its line, which says what it does. */
+const ADVICE = /(?<=^What you can do:[^]*^ {2}(?=\S.* {2})|^lokt: .* with: (?=lokt ))(\S+(?: \S+)*)( *)(.*\n)/m;
+
+/** Matches a command up to the program lokt. */
+const PROGRAM = /^LOKT_MOUNT=.*? LOKT_OWNER=\S+ (lokt|.*?\/lokt'?)(?= )/s;
 
 /** Returns the LOKT_MOUNT of a command, still shell-quoted. @param {string} command */
 export const mountOf = (command) => command.match(/^LOKT_MOUNT=(.*?) LOKT_OWNER=/s)?.[1];
@@ -29,18 +32,29 @@ export const mountOf = (command) => command.match(/^LOKT_MOUNT=(.*?) LOKT_OWNER=
 /** Returns the command that makes new passwords for the playground in which a `lokt why` command ran. @param {string} why */
 export const passwordsCommand = (why) => why.replace(/^LOKT_MOUNT=(.*?)\/node\d\/mount('?) LOKT_OWNER=\S+ (.*) why \S+$/s, '$3 demo playground passwords --dir $1$2');
 
-/** Returns a command whose long parts are clipped by style.css. A copy has the whole text. @param {string} command */
-function clipped(command) {
+/** Returns a command whose long parts are clipped by style.css. A copy has the whole text. @param {string} tag @param {string} command */
+function clipped(tag, command) {
 	const parts = command.split(LONG_PART).map((part, index) => {
 		if (index % 2 === 0) return part;
 		return make('span', { class: part.startsWith('/') ? 'directory' : 'variables' }, part);
 	});
-	return make('code', { title: command }, ...parts);
+	return copyable(make(tag, { title: command }, ...parts));
+}
+
+/** Returns the output of a job. In its advice, `lokt` is spelled as in the job's own command, because the visitor's shell knows
+ * neither the mount nor the owner, and may not find the program. @param {Job} job */
+function outputOf({ command, output = '' }) {
+	const lokt = command.match(PROGRAM)?.[0] ?? 'lokt';
+	return output.split(ADVICE).map((part, index) => {
+		if (index % 4 === 1) return clipped('kbd', part.replace(/^lokt(?= )/, () => lokt));
+		return index % 4 === 3 && part.trim() ? make('span', { class: 'purpose' }, part) : part;
+	});
 }
 
 /** @param {HTMLElement} entry @param {Job} job @param {Harmless} harmless */
-function showResult(entry, { output = '', exit = 0 }, harmless) {
-	show(entry, 'samp', output.split(PURPOSE).map((part, index) => (index % 2 ? make('span', { class: 'purpose' }, part) : part)));
+function showResult(entry, job, harmless) {
+	const { output = '', exit = 0 } = job;
+	show(entry, 'samp', outputOf(job));
 	entry.classList.toggle('lost', output.includes('the hold is lost'));
 	if (exit === null) show(entry, '.badge', 'running', 'warn');
 	else if (harmless[exit]) show(entry, '.badge', harmless[exit], '');
@@ -79,8 +93,8 @@ export function log(panel, job, node, harmless = {}) {
 	const shell = find(panel, '.terminal ol');
 	const entry = make('li', { 'data-node': node },
 		make('div', { class: 'row' }, make('span', { class: 'grow' }, job.notice), make('span', { class: 'badge' })),
-		make('div', { class: 'files' }, job.files ? make('code', {}, job.files) : make('small', {}, 'This needs the lokt command.')),
-		make('div', { class: 'ran' }, clipped(job.command), make('samp', {})),
+		make('div', { class: 'files' }, job.files ? copyable(make('code', {}, job.files)) : make('small', {}, 'This needs the lokt command.')),
+		make('div', { class: 'ran' }, clipped('code', job.command), make('samp', {})),
 		job.files ? make('small', { class: 'files if-lost' }, IF_LOST) : '');
 	shell.prepend(entry);
 	shell.children[KEPT]?.remove();
@@ -88,14 +102,7 @@ export function log(panel, job, node, harmless = {}) {
 	return new Promise((resolve) => follow(entry, job, node, harmless, resolve));
 }
 
-// Browsers offer the clipboard only on localhost or with TLS. Elsewhere the style sheet still selects a command that is clicked.
 for (const terminal of document.querySelectorAll('.terminal')) {
 	show(terminal, '.copying', navigator.clipboard ? 'Click a command to copy it.' : 'Click a command to select it, then copy it.');
-	terminal.addEventListener('click', ({ target }) => {
-		const code = /** @type {Element} */ (target).closest('code');
-		if (!code || !navigator.clipboard) return;
-		act(code, () => navigator.clipboard.writeText(code.textContent ?? '').then(() => 'Copied the command.', () => {
-			throw new Error('The browser refused to copy the command. It is selected, so copy it with Ctrl-C.');
-		}));
-	});
+	terminal.querySelectorAll('code').forEach(copyable);
 }
