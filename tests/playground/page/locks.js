@@ -21,14 +21,14 @@ async function lineOf(page, name, within) {
 }
 
 /** Runs a line as a person would who pastes it. Returns its exit code and output. */
-async function paste(line) {
+export async function paste(line) {
 	const shell = spawn('sh', ['-c', line], { cwd: '/', stdio: ['ignore', 'pipe', 'pipe'] });
 	let output = '';
 	for (const stream of [shell.stdout, shell.stderr]) stream.on('data', (text) => (output += text));
 	return [(await once(shell, 'close'))[0], output];
 }
 
-async function choose(page, name, kind) {
+export async function choose(page, name, kind) {
 	await page.fill('[name=lock]', name);
 	await page.selectOption('[name=kind]', kind);
 	await page.fill('[name=seconds]', '600');
