@@ -45,11 +45,10 @@ static char *member_take(char *at, cJSON *member)
 
 const cJSON *plain_parse(struct plain *plain, const char *line, size_t len)
 {
-	const cJSON *const end = plain->members + sizeof(plain->members) / sizeof(cJSON);
-
 	if (len >= sizeof(plain->text) || *line != '{' || !is_plain(line, len))
 		return nullptr;
 	char *at = memcpy(plain->text, line, len + 1);
+	const cJSON *const end = plain->members + sizeof(plain->members) / sizeof(cJSON);
 
 	plain->object = (cJSON){.type = cJSON_Object, .child = plain->members};
 	for (cJSON *member = plain->members; member < end; member++) {
