@@ -252,6 +252,16 @@ code 1 cron /dev/zero
 told NUL
 code 1 cron <(yes)
 told "1 MiB"
+code 1 cron --undo <(yes)
+told "larger than any conversion of 1 MiB"
+{
+	printf '%s\n' "LOKT_MOUNT=$M" '@daily /bin/true'
+	yes "#$(printf '%0998d' 0)" | head -c $((1048576 - 100 - ${#M}))
+	printf '\n%s\n' '@daily /bin/true a' '@daily /bin/true b'
+} >large
+lokt cron large >grown 2>said || fail "a crontab of nearly 1 MiB is not converted: $(<said)"
+check "it grows past 1 MiB" test "$(wc -c <grown)" -gt 1048576
+check "--undo restores it" cmp large <(lokt cron --undo grown 2>said)
 code 1 cron missing
 code 64 cron old new
 if command -v script >/dev/null; then

@@ -131,3 +131,14 @@ awk -v form="$(seq=0 && line %02d:%02d:00 release "\"name\":\"$long%d\",\"token\
 code 0 jobs --html --since $since
 within "the page's bytes" 1000000 1900000 "$(wc -c <said)"
 same "each failure shows" 1000 "$(grep -c '<path class="failed" d="M3[0-9][0-9] ' said)"
+
+# ---- rows that do not fit are left out and counted, but not those in trouble; also without a timeline ----
+board "$long"{10000..19999}
+jq -c '.jobs[-1].trouble = true' written/jobs.json >last && mv last written/jobs.json
+for expected in 0 3; do
+	code $expected jobs --html --since $since
+	within "the bytes of 10,000 rows" 1500000 1900000 "$(wc -c <said)"
+	told "<h3>${long}19999</h3>"
+	told "$((10001 - $(grep -oE "<a[^>]*>$long" said | wc -l))) more do not fit" # one more is declared
+	rm -f written/audit.jsonl
+done

@@ -14,42 +14,57 @@
 #include "base/output.h"
 #include "base/str.h"
 #include "conversion.h"
+#include "core/base/text.h"
 #include "cron_account.h"
 #include "cron_paths.h"
 #include "crontab.h"
 
 #define INPUT_MAX (1 << 20)
+/* A conversion adds no lines, but one of 9 bytes can grow to CRON_COMMAND_MAX, and --undo must take the result. */
+#define UNDO_MAX (128 * INPUT_MAX)
 
-static char input[INPUT_MAX + 1];
-
-/* Reads the whole crontab from `fd` into `input`. Returns NULL, or the reason for a failure. */
-static const char *input_fill(int fd)
+/* Reads the whole crontab from `fd` into `input`, and ends it with a NUL. Returns NULL, or the reason for a failure. */
+static const char *input_fill(struct text *input, int fd, bool undo)
 {
-	size_t len = 0;
+	char block[4096];
+	size_t lines = 0;
 	ssize_t got;
 
-	while ((got = read(fd, input + len, sizeof(input) - len)) > 0) {
-		if (memchr(input + len, '\0', (size_t)got))
+	while ((got = read(fd, block, sizeof(block))) > 0) {
+		if (memchr(block, '\0', (size_t)got))
 			return "it has a NUL byte, as binary and UTF-16 files do";
-		if ((len += (size_t)got) > INPUT_MAX)
+		text_add(input, block, (size_t)got);
+		for (ssize_t i = 0; i < got; i++)
+			lines += block[i] == '\n';
+		if (input->failed)
+			return strerror(ENOMEM);
+		if (!undo && input->len > INPUT_MAX)
 			return "it is larger than 1 MiB";
+		if (input->len > UNDO_MAX || lines > INPUT_MAX)
+			return "it is larger than any conversion of 1 MiB";
 	}
-	return got < 0 ? strerror(errno) : NULL;
+	if (got < 0)
+		return strerror(errno);
+	text_add(input, "", 1);
+	return input->failed ? strerror(ENOMEM) : NULL;
 }
 
-/* Reads a file, or standard input for "-". Returns false after a message. */
-static bool input_read(const char *path)
+/* Reads a file, or standard input for "-". Returns its text, which the caller frees, or NULL after a message. */
+static char *input_read(const char *path, bool undo)
 {
 	const bool named = strcmp(path, "-") != 0;
 	const int fd = named ? open(path, O_RDONLY | O_CLOEXEC) : STDIN_FILENO;
-	const char *why = fd < 0 ? strerror(errno) : input_fill(fd);
+	struct text input = {0};
+	const char *why = fd < 0 ? strerror(errno) : input_fill(&input, fd, undo);
 
 	if (named && fd >= 0)
 		close(fd);
-	if (why)
-		say("cannot read %s: %s; give it a crontab file, or the output of crontab -l",
-			named ? path : "standard input", why);
-	return !why;
+	if (!why)
+		return input.data;
+	say("cannot read %s: %s; give it a crontab file, or the output of crontab -l",
+		named ? path : "standard input", why);
+	text_finish(&input);
+	return NULL;
 }
 
 /* Returns the effective user's home folder. Uses HOME only if that user owns it, since under sudo it may be another's. */
@@ -88,7 +103,9 @@ static int input_convert(const struct args *args, bool undo, bool system)
 
 	if (system && !undo && system_check(args, lokt) != CODE_OK)
 		return CODE_USAGE;
-	if (!input_read(args->noperands ? args->operands[0] : "-"))
+	char *input = input_read(args->noperands ? args->operands[0] : "-", undo);
+
+	if (!input)
 		return CODE_ERROR;
 	signal(SIGPIPE, SIG_IGN); /* so that each failed write gets a message and exit code 1 */
 	signal(SIGXFSZ, SIG_IGN);
@@ -96,6 +113,7 @@ static int input_convert(const struct args *args, bool undo, bool system)
 	const int code = undo ? crontab_undo(&crontab) : crontab_convert(&crontab, lokt);
 
 	crontab_finish(&crontab);
+	free(input);
 	return code;
 }
 

@@ -33,6 +33,7 @@ struct page_variant {
 	const struct lanes *lanes; /* NULL: there is no timeline */
 	const char *failure;       /* why the log could not be read, or NULL */
 	size_t lane_bytes;         /* the most bytes for the SVG of each lane */
+	size_t shown;              /* how many of the rows are printed */
 	bool brief;                /* see cards::brief */
 };
 
@@ -181,8 +182,10 @@ static void page_variant_put(struct markup *markup, const struct page_variant *v
 	const struct page *page = variant->page;
 	const struct sample *sample = page->sample;
 	const struct counts counts = counts_of(page);
-	struct cards cards = {markup, page->rows, variant->brief};
+	struct job_rows shown = *page->rows;
+	struct cards cards = {markup, &shown, variant->brief};
 
+	shown.count = variant->shown;
 	head_put(markup, page, &counts);
 	patterns_put(markup, page, "filter", false);
 	patterns_put(markup, page, "unmatched", true);
@@ -193,11 +196,15 @@ static void page_variant_put(struct markup *markup, const struct page_variant *v
 	if (variant->failure)
 		MARKUP(markup, "notice", {"text", variant->failure});
 	freezes_put(markup, page->rows->freezes);
-	cards_put(&cards, counts.trouble);
+	cards_put(&cards, MIN(counts.trouble, shown.count));
 	if (json_object(sample->status, "cluster"))
 		hosts_put(markup, json_object(sample->status, "cluster"));
 	if (page->rows->count > 0)
-		chart_put(markup, page->rows, variant->lanes, variant->lane_bytes);
+		chart_put(markup, &shown, variant->lanes, variant->lane_bytes);
+	if (shown.count < page->rows->count)
+		MARKUP(markup, "omitted",
+			{"count", numeral_of(page->rows->count - shown.count).text},
+			{"lokt", advice_lokt()});
 	if (sample->current && page->rows->count == 0 && page->npatterns == 0)
 		MARKUP(markup, "empty", {"lokt", advice_lokt()});
 	if (page->more > 0)
@@ -214,19 +221,32 @@ static size_t page_variant_size(const struct page_variant *variant)
 	return counter.size;
 }
 
-/* Returns the page's HTML, which the caller frees, or NULL with errno set. It first measures the page with minimal
- * lanes, and then divides the rest of PAGE_BYTES among the lanes. */
+/* Chooses the detail with which a page fits into PAGE_BYTES. It measures the page with minimal lanes, and then divides the rest
+ * among the lanes. If that is not enough it leaves out the last rows, since the jobs in trouble come first. */
+static void page_variant_fit(struct page_variant *variant)
+{
+	variant->shown = variant->page->rows->count;
+	size_t size = page_variant_size(variant);
+
+	if (size > PAGE_BYTES * 3 / 4) {
+		variant->brief = true;
+		size = page_variant_size(variant);
+	}
+	while (size > PAGE_BYTES && variant->shown > 0) {
+		variant->shown = (size_t)((uint64_t)variant->shown * (PAGE_BYTES * 49 / 50) / size);
+		size = page_variant_size(variant);
+	}
+	variant->lane_bytes = (PAGE_BYTES - MIN(size, PAGE_BYTES)) / MAX(variant->shown, 1);
+}
+
+/* Returns the page's HTML, which the caller frees, or NULL with errno set. */
 static char *page_write(const struct page *page, const struct lanes *lanes)
 {
 	struct page_variant variant = {.page = page, .lanes = lanes};
-	size_t size = page_variant_size(&variant);
 	char *text = NULL;
+	size_t size;
 
-	if (size > PAGE_BYTES * 3 / 4) {
-		variant.brief = true;
-		size = page_variant_size(&variant);
-	}
-	variant.lane_bytes = (PAGE_BYTES - MIN(size, PAGE_BYTES)) / page->rows->count;
+	page_variant_fit(&variant);
 	struct markup markup = {.out = open_memstream(&text, &size)};
 
 	if (!markup.out)
@@ -269,6 +289,7 @@ static char *writer_run(const void *data)
 	lanes.from_ms = page->since_ms ? *page->since_ms : lanes.to_ms - DAY_MS;
 	lanes.from_ms = MIN(lanes.from_ms, lanes.to_ms - LANE_COLUMNS);
 	lanes.starts_with_log = !page->since_ms;
+	lanes.query.since_ms = page->since_ms ? lanes.from_ms : 0;
 	errno = lanes_read(&lanes, &mount, page->rows);
 	return errno ? NULL : page_write(page, &lanes);
 }
@@ -286,10 +307,12 @@ bool page_print(const struct page *page)
 			strerror(errno), advice_lokt());
 		say("%s", bare.failure);
 	}
-	if (text)
+	if (text) {
 		fputs(text, stdout);
-	else
+	} else {
+		page_variant_fit(&bare);
 		page_variant_put(&markup, &bare);
+	}
 	free(text);
 	return page->sample->current && !bare.failure;
 }
