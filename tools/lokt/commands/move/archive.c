@@ -107,10 +107,29 @@ const struct term *archive_find_new_freeze(const struct archive *archive)
 	return NULL;
 }
 
+static int declared_compare(const void *pattern, const void *file)
+{
+	return pattern_compare(pattern, ((const struct declared_file *)file)->terms.pattern);
+}
+
+const struct declared_file *archive_find_declaration(
+	const struct archive *archive, const char *pattern)
+{
+	if (!archive->declarations.count)
+		return NULL;
+	return bsearch(pattern, archive->declarations.at, archive->declarations.count,
+		sizeof(struct declared_file), declared_compare);
+}
+
 bool archive_has_pool(const struct archive *archive, const char *name)
 {
+	if (name) {
+		const struct declared_file *file = archive_find_declaration(archive, name);
+
+		return file && file->terms.named;
+	}
 	array_each(file, &archive->declarations) {
-		if (file->terms.named && (!name || strcmp(file->terms.pattern, name) == 0))
+		if (file->terms.named)
 			return true;
 	}
 	return false;

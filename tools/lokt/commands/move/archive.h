@@ -157,6 +157,10 @@ const struct term *archive_find_new_freeze(const struct archive *archive);
 /* Returns true if an archive declares `name` as a pool with named slots. With NULL it looks for any such pool. */
 bool archive_has_pool(const struct archive *archive, const char *name);
 
+/* Returns the declaration with exactly this name or prefix in a sorted archive, or NULL. */
+const struct declared_file *archive_find_declaration(
+	const struct archive *archive, const char *pattern);
+
 /* Returns true if the job has failed or is overdue. */
 static inline bool watch_trouble_is_set(const struct watch_trouble *trouble)
 {

@@ -1,4 +1,6 @@
 /* Reads a mount's declarations for `lokt export`, and checks and creates declarations for `lokt import`. See transfer_mount.h. */
+#include <stdio.h>
+
 #include "base/json.h"
 #include "base/output.h"
 #include "transfer_mount.h"
@@ -18,30 +20,65 @@ bool transfer_mount_declarations(const struct transfer_mount *transfer, struct a
 	return true;
 }
 
-/* Returns true if importing the declaration `file` would change the number of slots of `lock` while that lock is
- * held. */
-static bool lock_is_resized(
-	const cJSON *lock, const struct archive *archive, const struct declared_file *file)
+const cJSON *transfer_mount_declared(const struct transfer_mount *transfer, const char *pattern)
+{
+	const cJSON *json = policy_declared(&transfer->policy, pattern);
+
+	return json_is(json, "name", pattern) ? json : NULL;
+}
+
+/* Returns the archive's declaration that governs a name, which is its own or that of its longest prefix, or NULL. */
+static const struct declared_file *governor_find(const struct archive *archive, const char *name)
+{
+	const struct declared_file *file = archive_find_declaration(archive, name);
+	char prefix[NAME_MAX_LEN + 2];
+
+	for (int len = (int)strlen(name); !file && len >= 0; len--) {
+		snprintf(prefix, sizeof(prefix), "%.*s*", len, name);
+		file = archive_find_declaration(archive, prefix);
+	}
+	return file;
+}
+
+/* Returns true if importing `file`, which governs `lock` in the archive, would change the number of slots of that lock while it
+ * is held. */
+static bool lock_is_resized(const cJSON *lock, const struct declared_file *file)
 {
 	const cJSON *holder = json_object(lock, "holder"),
 		    *declared = json_object(lock, "declared");
-	const char *name = json_text(lock, "name");
-	const struct declared_file *first = archive->declarations.at;
 
-	if (!holder || !file->terms.slots || strchr(name, '/') ||
-		!pattern_matches(file->terms.pattern, name))
-		return false;
-	while (!pattern_matches(first->terms.pattern, name))
-		first++;
-	return first == file && json_int(holder, "slots", 1) != file->terms.slots &&
+	return holder && file->terms.slots && json_int(holder, "slots", 1) != file->terms.slots &&
 		(!declared ||
 			pattern_compare(file->terms.pattern, json_text(declared, "name")) < 0);
 }
 
-const char *declaration_conflict(const struct transfer_mount *transfer,
-	const struct archive *archive, const struct declared_file *file)
+/* Notes in `reasons` the declarations that would change a lock in use. Only its governor and its pool can. */
+static void lock_check(const cJSON *lock, const struct archive *archive, const char *reasons[])
 {
-	const cJSON *json = declared_named(transfer->jobs, file->terms.pattern);
+	const char *name = json_text(lock, "name");
+	char pool[NAME_MAX_LEN + 1];
+
+	if (strchr(name, '/'))
+		return;
+	const struct declared_file *files[] = {governor_find(archive, name),
+		name_pool(name, pool) ? archive_find_declaration(archive, pool) : NULL};
+
+	for (size_t i = 0; i < sizeof(files) / sizeof(*files); i++) {
+		const char **why = files[i] ? &reasons[files[i] - archive->declarations.at] : NULL;
+
+		if (!why || *why)
+			continue;
+		if (i == 0 && lock_is_resized(lock, files[i]))
+			*why = "it is held with another size";
+		else if (lock_is_recast(lock, &files[i]->terms))
+			*why = "it would change a pool with named slots, or a slot, that is in use";
+	}
+}
+
+static const char *declaration_conflict(
+	const struct transfer_mount *transfer, const struct declared_file *file)
+{
+	const cJSON *json = transfer_mount_declared(transfer, file->terms.pattern);
 	const cJSON *settings = json_object(json_object(transfer->status, "log"), "settings");
 	struct declared_file there;
 
@@ -51,13 +88,19 @@ const char *declaration_conflict(const struct transfer_mount *transfer,
 		return "the mount declares it differently; remove that with lokt declare --remove";
 	if (file->terms.named && json_int(settings, "rules", 0) < 7)
 		return "it has named slots, and " NAMED_IS_TOO_NEW;
-	json_each(lock, transfer->status, "locks") {
-		if (lock_is_resized(lock, archive, file))
-			return "it is held with another size";
-		if (lock_is_recast(lock, &file->terms))
-			return "it would change a pool with named slots, or a slot, that is in use";
-	}
 	return NULL;
+}
+
+const char **declaration_conflicts(
+	const struct transfer_mount *transfer, const struct archive *archive)
+{
+	const char **reasons = memory_get((archive->declarations.count + 1) * sizeof(*reasons));
+
+	for (size_t i = 0; i < archive->declarations.count; i++)
+		reasons[i] = declaration_conflict(transfer, &archive->declarations.at[i]);
+	json_each(lock, transfer->status, "locks")
+		lock_check(lock, archive, reasons);
+	return reasons;
 }
 
 bool declaration_shapes_pool(const struct archive *archive, const struct terms *terms)
@@ -76,7 +119,7 @@ bool declarations_put(
 {
 	array_each(file, &archive->declarations) {
 		if (declaration_shapes_pool(archive, &file->terms) == pools &&
-			!declared_named(transfer->jobs, file->terms.pattern) &&
+			!transfer_mount_declared(transfer, file->terms.pattern) &&
 			declared_put(&transfer->mount, transfer->declared, NULL, file) != CODE_OK)
 			return false;
 	}

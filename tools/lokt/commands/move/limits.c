@@ -108,7 +108,7 @@ static void pools_charge(struct charge_list *charges, const struct transfer_moun
 {
 	array_each(file, &archive->declarations) {
 		if (!declaration_shapes_pool(archive, &file->terms) ||
-			declared_named(transfer->jobs, file->terms.pattern))
+			transfer_mount_declared(transfer, file->terms.pattern))
 			continue;
 		charge(charges, (struct charge){.uid = file->uid}, "max_files", 1);
 		charge(charges, (struct charge){.uid = file->uid}, "max_space", file->len > 0);

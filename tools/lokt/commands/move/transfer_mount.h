@@ -4,6 +4,7 @@
 
 #include "archive.h"
 #include "client/mount/mount.h"
+#include "client/policy.h"
 
 struct transfer_mount {
 	struct mount mount;
@@ -12,7 +13,8 @@ struct transfer_mount {
 	int renew, files, declared;
 	/* The mount's status.json, parsed without altering any bytes in its strings; owned. */
 	cJSON *status;
-	cJSON *jobs; /* the mount's jobs.json; owned */
+	cJSON *jobs;          /* the mount's jobs.json; owned */
+	struct policy policy; /* an index of the declarations in `jobs` */
 };
 
 /* transfer_mount.c */
@@ -44,9 +46,13 @@ void counts_spell(char out[128], const struct archive *archive);
 /* Adds the mount's declarations to an archive. Returns false after a message. */
 bool transfer_mount_declarations(const struct transfer_mount *transfer, struct archive *archive);
 
-/* Returns the reason why the archive's declaration `file` cannot be imported into the mount, or NULL if it can. */
-const char *declaration_conflict(const struct transfer_mount *transfer,
-	const struct archive *archive, const struct declared_file *file);
+/* Returns the mount's declaration with exactly this name or prefix, from transfer_mount::jobs, or NULL. */
+const cJSON *transfer_mount_declared(const struct transfer_mount *transfer, const char *pattern);
+
+/* Returns an array with an element for each of the archive's declarations: the reason why it cannot be imported into the mount,
+ * or NULL if it can. The caller frees the array. */
+const char **declaration_conflicts(
+	const struct transfer_mount *transfer, const struct archive *archive);
 
 /* Creates the archive's declarations that the mount lacks. Returns false after a message. With `pools` it creates only those
  * for which declaration_shapes_pool() is true, and otherwise the rest. Create the rest after the other items are imported:

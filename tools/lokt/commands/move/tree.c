@@ -64,9 +64,9 @@ static int path_open(int root, const char *path, int flags)
 
 /* Reads a regular file into file::data. Returns 0 or an errno. file::stat is read again from the same descriptor: if
  * the file was replaced meanwhile, the first file's owner must not get the contents of the second. */
-static int contents_load(int root, struct file *file)
+static int contents_load(int root, const char *path, struct file *file)
 {
-	const int fd = path_open(root, file->path, O_RDONLY | O_NONBLOCK);
+	const int fd = path_open(root, path, O_RDONLY | O_NONBLOCK);
 	struct text *data = &file->data;
 	int err = fd < 0 || fstat(fd, &file->stat) < 0 ? errno : 0;
 
@@ -96,22 +96,28 @@ static int target_load(int fd, struct text *data)
 	return 0;
 }
 
-int tree_load(int root, struct file *file, bool whole)
+/* Does the work of tree_load() for the file at `path` below the folder `root`. */
+static int file_load(int root, const char *path, struct file *file, bool whole)
 {
-	const int fd = path_open(root, file->path, O_PATH);
+	const int fd = path_open(root, path, O_PATH);
 	int err = fd < 0 || fstat(fd, &file->stat) < 0 ? errno : 0;
 
 	file->kind = S_ISDIR(file->stat.st_mode) ? FILE_FOLDER
 		: S_ISLNK(file->stat.st_mode)    ? FILE_SYMLINK
 						 : FILE_PLAIN;
 	if (!err && whole && file->kind != FILE_FOLDER)
-		err = file->kind == FILE_PLAIN ? contents_load(root, file)
+		err = file->kind == FILE_PLAIN ? contents_load(root, path, file)
 					       : target_load(fd, &file->data);
 	if (fd >= 0)
 		close(fd);
 	if (whole)
 		text_end(&file->data);
 	return err;
+}
+
+int tree_load(int root, struct file *file, bool whole)
+{
+	return file_load(root, file->path, file, whole);
 }
 
 /* Returns true if the listing can go on despite `err`, and false after a message otherwise. ENOENT is ignored, because
@@ -126,13 +132,14 @@ static bool error_bear(int err, const char *path, bool whole)
 	return false;
 }
 
+/* Adds the file `name` of the open folder `fd`, whose path is `folder`. */
 static bool name_add(
-	int root, struct archive *archive, const char *folder, const char *name, bool whole)
+	int fd, struct archive *archive, const char *folder, const char *name, bool whole)
 {
 	struct file file = {.path = tree_join(folder, name)};
 	const int err = tree_is_draft(file.path) ? ENOENT
 		: strlen(file.path) >= PATH_MAX  ? ENAMETOOLONG
-						 : tree_load(root, &file, whole);
+						 : file_load(fd, name, &file, whole);
 	const bool ok = error_bear(err, file.path, whole);
 
 	if (!err) {
@@ -144,9 +151,10 @@ static bool name_add(
 	return ok;
 }
 
-static bool folder_list(int root, struct archive *archive, const char *path, bool whole)
+/* Adds the files in the open folder `folder`, whose path is `path`. */
+static bool folder_list(int folder, struct archive *archive, const char *path, bool whole)
 {
-	const int fd = path_open(root, path, O_RDONLY | O_DIRECTORY);
+	const int fd = path_open(folder, "", O_RDONLY | O_DIRECTORY);
 	DIR *dir = fd < 0 ? NULL : fdopendir(fd);
 	const struct dirent *entry;
 	bool ok = true;
@@ -155,19 +163,51 @@ static bool folder_list(int root, struct archive *archive, const char *path, boo
 		return error_bear(errno, path, whole);
 	for (errno = 0; ok && (entry = readdir(dir)); errno = 0)
 		if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
-			ok = name_add(root, archive, path, entry->d_name, whole);
+			ok = name_add(folder, archive, path, entry->d_name, whole);
 	ok = ok && error_bear(errno, path, whole);
 	closedir(dir);
 	return ok;
 }
 
+/* Replaces `fd`, which is the open folder `from` or -1, by the folder `to`. It goes on from `fd` if `to` lies below it, since a
+ * walk from the top costs as much as the folder is deep. Returns the descriptor, or -1 with errno set. */
+static int folder_enter(int root, int fd, const char *from, const char *to)
+{
+	const size_t len = strlen(from);
+	const bool below = fd >= 0 && strncmp(from, to, len) == 0 && to[len] == '/';
+	const int next =
+		path_open(below ? fd : root, below ? to + len + 1 : to, O_PATH | O_DIRECTORY);
+	const int err = errno;
+
+	if (fd >= 0)
+		close(fd);
+	errno = err;
+	return next;
+}
+
+/* It lists depth first, so that folder_enter() usually has one step to take. */
 bool tree_list(int root, struct archive *archive, bool whole)
 {
-	size_t next = archive->files.count;
-	bool ok = folder_list(root, archive, "", whole);
+	ARRAY(const char *) pending = {0};
+	const char *from = "";
+	bool ok = true;
+	int fd = -1;
 
-	for (; ok && next < archive->files.count; next++)
-		if (archive->files.at[next].kind == FILE_FOLDER)
-			ok = folder_list(root, archive, archive->files.at[next].path, whole);
+	array_push(&pending, from);
+	while (ok && pending.count > 0) {
+		const char *path = pending.at[--pending.count];
+		const size_t first = archive->files.count;
+
+		fd = folder_enter(root, fd, from, path);
+		from = path;
+		ok = fd < 0 ? error_bear(errno, path, whole)
+			    : folder_list(fd, archive, path, whole);
+		for (size_t i = first; i < archive->files.count; i++)
+			if (archive->files.at[i].kind == FILE_FOLDER)
+				array_push(&pending, archive->files.at[i].path);
+	}
+	if (fd >= 0)
+		close(fd);
+	free(pending.at);
 	return ok;
 }
