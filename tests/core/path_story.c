@@ -72,7 +72,9 @@ static void a_removed_file_keeps_its_own_lock(void)
 
 	locks(w, alice, HOLD_FLOCK, "exclusive");
 	CHECK(!shows(w, NULL, "\"deleted\""));
+	CHECK(view_removed_count(w->engine, "run/x") == 0);
 	unlinks(w, "run/x");
+	CHECK(view_removed_count(w->engine, "run/x") == 1);
 	CHECK(shows(w, NULL, "\"deleted\":true"));
 	CHECK(shows(w, "run/x", "\"state\":\"free\"") && shows(w, "run/x", "\"file\":null"));
 	check_listing(w, LISTING_ALL, "");

@@ -8,6 +8,7 @@
 
 #include "base/json.h"
 #include "base/output.h"
+#include "base/str.h"
 #include "base/user.h"
 #include "client/freeze.h"
 #include "client/declared.h"
@@ -15,12 +16,14 @@
 #include "client/proc/keeper.h"
 #include "client/mount/mount.h"
 #include "client/policy.h"
+#include "client/records.h"
 #include "core/base/spec.h"
 #include "report.h"
 #include "explain/frozen.h"
 #include "explain/spared.h"
 
 struct search {
+	const char *pattern; /* the name or prefix of the changed declaration */
 	const cJSON *before, *after;
 	uid_t mount_uid;
 	cJSON *verdicts; /* maps each checked "UID NAME" to whether that user lost access */
@@ -49,7 +52,8 @@ static bool user_check(struct search *search, const char *name, const cJSON *ite
 	const uid_t uid = (uid_t)json_int(item, "uid", 0);
 	char key[NAME_MAX_LEN + 16], user[USER_TEXT];
 
-	if (uid == 0 || uid == search->mount_uid || strpbrk(name, "/@"))
+	if (uid == 0 || uid == search->mount_uid || strpbrk(name, "/@") ||
+		!pattern_matches(search->pattern, name))
 		return false;
 	snprintf(key, sizeof(key), "%u %s", uid, name);
 	const bool keeps = process_keeps(search, name, item);
@@ -110,24 +114,52 @@ static bool grant_see(cJSON *event, void *search)
 	return false;
 }
 
-void lost_access_say(const struct mount *mount, const cJSON *before, const cJSON *after)
+/* Returns true if the declaration that governs `pattern` has the same owner, group and mode in both. */
+static bool rights_are_kept(const char *pattern, const cJSON *before, const cJSON *after)
 {
-	struct search search = {before, after, 0, cJSON_CreateObject()};
-	cJSON *status = mount_status(mount, NULL);
+	const cJSON *old = policy_declared(&(struct policy){.records = before}, pattern);
+	const cJSON *new = policy_declared(&(struct policy){.records = after}, pattern);
+
+	return json_int(old, "uid", -1) == json_int(new, "uid", -1) &&
+		json_int(old, "gid", -1) == json_int(new, "gid", -1) &&
+		declared_mode(old) == declared_mode(new);
+}
+
+/* Returns true if the declaration that governs `pattern`, if any, admits all users. */
+static bool is_open(const char *pattern, const cJSON *jobs)
+{
+	const cJSON *declared = policy_declared(&(struct policy){.records = jobs}, pattern);
+
+	return !declared || (~declared_mode(declared) & (S_IWGRP | S_IWOTH)) == 0;
+}
+
+void lost_access_say(
+	const struct mount *mount, const char *pattern, const cJSON *before, const cJSON *after)
+{
+	if (rights_are_kept(pattern, before, after))
+		return;
+	struct search search = {pattern, before, after, 0, cJSON_CreateObject()};
+	cJSON *status =
+		is_excerpt(after) ? cJSON_Duplicate(after, true) : mount_status_read(mount, NULL);
 	struct stat root;
 
+	if (status)
+		mount_keepers_add(mount, status);
 	if (stat(mount->root, &root) == 0)
 		search.mount_uid = root.st_uid;
 	json_each(lock, status, "locks")
 		lock_check(&search, lock);
 	freezes_each(freeze, status) {
 		remnant_say(&search, json_text(freeze, "name"), freeze, "freeze");
-		spared_say(freeze, after, before);
+		if (!is_excerpt(before)) /* else no team's freeze reached the name */
+			spared_say(freeze, after, before);
 	}
 	json_each(job, before, "jobs")
 		if (!json_true(job, "declared"))
 			user_check(&search, json_text(job, "name"), job);
-	history_each(mount, "\"acquire\"", grant_see, &search);
+	if (!is_open(pattern, after))
+		history_each(mount, str("\"%.*s", (int)strcspn(pattern, "*"), pattern), grant_see,
+			&search);
 	cJSON_Delete(status);
 	cJSON_Delete(search.verdicts);
 }

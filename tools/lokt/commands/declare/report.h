@@ -15,8 +15,9 @@ void declared_print(const struct mount *mount, const cJSON *jobs, const char *pa
 
 /* Reports the side effects of a changed declaration. It prints the users who recently used a lock and may no longer take
  * it, with what they still hold. It also prints the names that an existing freeze no longer covers. `before` and `after`
- * are jobs.json before and after the change. */
-void lost_access_say(const struct mount *mount, const cJSON *before, const cJSON *after);
+ * are jobs.json, or its excerpt for `pattern`, before and after the change of that declaration. */
+void lost_access_say(
+	const struct mount *mount, const char *pattern, const cJSON *before, const cJSON *after);
 
 /* Says whether the changed declaration `name` has made or unmade a pool with named slots, or added or retired a slot. */
 void slots_say(

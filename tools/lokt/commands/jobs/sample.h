@@ -23,8 +23,9 @@ struct sample {
 
 /* Finds the mount, and reads its status and job records. `where` is the value of --mount. Returns false, after a message,
  * if the mount is down, stuck or loading. If the mount is only cut off from its cluster or grants no locks, it
- * prints a message and returns true. Call sample_finish() in either case. */
-bool sample_take(struct sample *sample, const char *where);
+ * prints a message and returns true. Call sample_finish() in either case. If `count` is not 0, the sample may lack what
+ * does not concern `names`, which are lock names or prefixes. */
+bool sample_take(struct sample *sample, const char *where, char *const names[], int count);
 
 void sample_finish(struct sample *sample);
 
