@@ -99,7 +99,7 @@ def logins():
 
 def roles():
     """Each role tries each route. Invalid ids and bodies make most actions harmless."""
-    special = {"session": "none", "login": "none", "logout": "none", "settings": "admin"}
+    special = {"session": "none", "login": "none", "logout": "none", "settings": "admin", "add-rule": "admin", "remove-rule": "admin"}
     routes = call("GET permissions").json["routes"]
     assert len(routes) > 30
     for route in routes:

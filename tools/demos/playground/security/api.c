@@ -101,30 +101,91 @@ static void stats_get(struct http_request *request)
 	http_json(request, 200, json);
 }
 
-static void settings_change(struct http_request *request)
+/* Each of these edits `settings` as the request's body says, or replies with an error and returns false. */
+typedef bool settings_edit(struct http_request *request, struct settings *settings);
+
+static bool members_replace(struct http_request *request, struct settings *settings)
+{
+	struct settings_fault fault;
+
+	if (settings_merge(settings, request->body, &fault))
+		return true;
+	http_error(request, 400, fault.field, "cannot change the settings: %s is not valid; use %s",
+		fault.field, fault.wanted);
+	return false;
+}
+
+static bool rule_read(struct http_request *request, struct rule *rule)
+{
+	if (rule_parse(rule, request->body))
+		return true;
+	http_error(request, 400, nullptr,
+		"cannot change the rules: the rule is not valid; "
+		"use the action allow or deny and a network such as 127.0.0.9 or 10.0.0.0/8");
+	return false;
+}
+
+static bool rule_append(struct http_request *request, struct settings *settings)
+{
+	struct rule rule;
+	char text[20];
+
+	if (!rule_read(request, &rule))
+		return false;
+	const struct rule *cover = settings_cover(settings, rule);
+
+	if (cover) {
+		http_error(request, 409, "network",
+			"cannot add the rule: it would have no effect, because the earlier rule '%s %s' decides first; "
+			"remove that rule first if you want this one to decide",
+			cover->allow ? "allow" : "deny", rule_network(text, cover));
+		return false;
+	}
+	if (settings->rule_count == RULES_MAX) {
+		http_error(request, 409, nullptr,
+			"cannot add the rule: there are %d already; remove one", RULES_MAX);
+		return false;
+	}
+	settings->rules[settings->rule_count++] = rule;
+	return true;
+}
+
+static bool rule_remove(struct http_request *request, struct settings *settings)
+{
+	struct rule rule;
+	int kept = 0;
+
+	if (!rule_read(request, &rule))
+		return false;
+	for (int i = 0; i < settings->rule_count; i++) {
+		const struct rule each = settings->rules[i];
+
+		if (each.network != rule.network || each.bits != rule.bits ||
+			each.allow != rule.allow)
+			settings->rules[kept++] = each;
+	}
+	settings->rule_count = kept;
+	return true;
+}
+
+static void settings_store(struct http_request *request, const struct settings *settings)
 {
 	const char *force = http_query(request, "force");
-	struct settings settings = settings_get();
-	struct settings_fault fault;
 	char text[16];
 
-	if (!settings_merge(&settings, request->body, &fault))
-		http_error(request, 400, fault.field,
-			"cannot change the settings: %s is not valid; use %s", fault.field,
-			fault.wanted);
-	else if (!settings_allow(&settings, request->caller.address) &&
-		(!force || strcmp(force, "1")))
+	if (!settings_allow(settings, request->caller.address) && (!force || strcmp(force, "1")))
 		http_error(request, 409, "rules",
 			"cannot change the rules: they would lock you out; allow %s in an earlier rule",
 			address_text(text, request->caller.address));
-	else if (!settings_save(&settings))
+	else if (!settings_save(settings))
 		http_error(request, 500, NULL, "cannot save the settings: %s; check %s",
 			strerror(errno), board_dir);
 	else
-		http_json(request, 200, settings_json(&settings));
+		http_json(request, 200, settings_json(settings));
 }
 
-static void settings_put(struct http_request *request)
+/* Reads, edits and stores the settings under one lock, so that no other admin's change is lost. */
+static void settings_change(struct http_request *request, settings_edit *edit)
 {
 	int lock = board_lock(5000);
 
@@ -133,8 +194,26 @@ static void settings_put(struct http_request *request)
 			"cannot change the settings: the playground is busy; try again");
 		return;
 	}
-	settings_change(request);
+	struct settings settings = settings_get();
+
+	if (edit(request, &settings))
+		settings_store(request, &settings);
 	close(lock);
+}
+
+static void settings_put(struct http_request *request)
+{
+	settings_change(request, members_replace);
+}
+
+static void add_rule_post(struct http_request *request)
+{
+	settings_change(request, rule_append);
+}
+
+static void remove_rule_post(struct http_request *request)
+{
+	settings_change(request, rule_remove);
 }
 
 static const struct http_route routes[] = {
@@ -170,6 +249,14 @@ static const struct http_route routes[] = {
 		.path = "/_playground/security/settings",
 		.role = ROLE_ADMIN,
 		.handle = settings_put},
+	{.method = "POST",
+		.path = "/_playground/security/add-rule",
+		.role = ROLE_ADMIN,
+		.handle = add_rule_post},
+	{.method = "POST",
+		.path = "/_playground/security/remove-rule",
+		.role = ROLE_ADMIN,
+		.handle = remove_rule_post},
 	{0},
 };
 

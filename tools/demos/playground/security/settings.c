@@ -49,18 +49,52 @@ char *address_text(char out[16], uint32_t address)
 	return out;
 }
 
-bool settings_allow(const struct settings *settings, uint32_t address)
+char *rule_network(char out[20], const struct rule *rule)
 {
-	for (int i = 0; i < settings->rule_count; i++) {
-		const struct rule *rule = &settings->rules[i];
-
-		if (!rule->bits || (address ^ rule->network) >> (32 - rule->bits) == 0)
-			return rule->allow;
-	}
-	return true;
+	address_text(out, rule->network);
+	if (rule->bits < 32)
+		sprintf(strchr(out, '\0'), "/%d", rule->bits);
+	return out;
 }
 
-static bool rule_parse(struct rule *rule, const cJSON *json)
+/* Returns true if `outer` matches each address that `inner` does. */
+static bool rule_covers(const struct rule *outer, const struct rule *inner)
+{
+	return outer->bits <= inner->bits &&
+		(!outer->bits || (inner->network ^ outer->network) >> (32 - outer->bits) == 0);
+}
+
+const struct rule *settings_cover(const struct settings *settings, struct rule added)
+{
+	bool partly = false;
+
+	for (int i = 0; i < settings->rule_count; i++) {
+		if (rule_covers(&settings->rules[i], &added))
+			return &settings->rules[i];
+		partly |= rule_covers(&added, &settings->rules[i]);
+	}
+	if (!partly)
+		return nullptr;
+	/* Smaller networks may cover it together, so try both halves. */
+	added.bits++;
+	const uint32_t upper = 1U << (32 - added.bits);
+
+	added.network |= upper;
+	if (!settings_cover(settings, added))
+		return nullptr;
+	added.network &= ~upper;
+	return settings_cover(settings, added);
+}
+
+bool settings_allow(const struct settings *settings, uint32_t address)
+{
+	const struct rule *rule =
+		settings_cover(settings, (struct rule){.network = address, .bits = 32});
+
+	return !rule || rule->allow;
+}
+
+bool rule_parse(struct rule *rule, const cJSON *json)
 {
 	const char *action = cJSON_GetStringValue(cJSON_GetObjectItem(json, "action"));
 	const char *network = cJSON_GetStringValue(cJSON_GetObjectItem(json, "network"));
@@ -128,13 +162,10 @@ cJSON *settings_json(const struct settings *settings)
 	for (int i = 0; rules && i < settings->rule_count; i++) {
 		const struct rule *rule = &settings->rules[i];
 		cJSON *each = cJSON_CreateObject();
-		char text[24];
+		char text[20];
 
-		address_text(text, rule->network);
-		if (rule->bits < 32)
-			sprintf(strchr(text, '\0'), "/%d", rule->bits);
 		cJSON_AddStringToObject(each, "action", rule->allow ? "allow" : "deny");
-		cJSON_AddStringToObject(each, "network", text);
+		cJSON_AddStringToObject(each, "network", rule_network(text, rule));
 		cJSON_AddItemToArray(rules, each);
 	}
 	return json;

@@ -45,6 +45,16 @@ struct settings settings_get(void);
  * allowed. */
 bool settings_allow(const struct settings *settings, uint32_t address);
 
+/* Parses an IP rule. Returns false if it is invalid. */
+bool rule_parse(struct rule *rule, const cJSON *json);
+
+/* Formats a rule's network, such as "10.0.0.0/8", and returns `out`. */
+char *rule_network(char out[20], const struct rule *rule);
+
+/* If the IP rules already decide about each address of `added`, returns one of those that do. Returns nullptr if `added`
+ * would have an effect as the last rule. */
+const struct rule *settings_cover(const struct settings *settings, struct rule added);
+
 /* Overwrites the settings that `json` names, and keeps the others. Returns false and fills `fault` if one is invalid. */
 bool settings_merge(struct settings *settings, const cJSON *json, struct settings_fault *fault);
 

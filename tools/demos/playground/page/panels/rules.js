@@ -1,6 +1,6 @@
 // Lets the user edit the IP rules and limits, in the security panel.
 import { act, onClick } from '../lib/action.js';
-import { get, request } from '../lib/api.js';
+import { post, request } from '../lib/api.js';
 import { find, list, make } from '../lib/dom.js';
 
 /**
@@ -26,23 +26,16 @@ const limits = make('form', {},
 /** The editor's element. */
 export const editor = make('div', { class: 'settings', hidden: '' }, rules, limits);
 
-/** @param {object} body */
-async function save(body) {
-	showSettings(await request('PUT', '/_playground/security/settings', { body }));
+/** @param {Settings} settings */
+function saved(settings) {
+	showSettings(settings);
 	return 'Saved the change on all nodes.';
-}
-
-/** Replaces the rule for a network, in the newest list. @param {string} network @param {Rule[]} added */
-async function replace(network, ...added) {
-	/** @type {Rule[]} */
-	const old = (await get('/_playground/security/stats')).settings.rules;
-	return save({ rules: [...old.filter((rule) => rule.network !== network), ...added] });
 }
 
 /** @param {Rule} rule */
 function ruleRow({ action, network }) {
 	const remove = make('button', { type: 'button', 'aria-label': `Remove ${network}` }, 'Remove');
-	onClick(remove, () => replace(network));
+	onClick(remove, () => post('security/remove-rule', { action, network }).then(saved));
 	return make('li', { class: 'row' }, make('span', { class: 'badge', 'data-tone': action === 'deny' ? 'bad' : 'good' }, action), make('code', { class: 'grow' }, network), remove);
 }
 
@@ -58,9 +51,12 @@ export function showSettings(settings) {
 rules.onsubmit = (event) => {
 	const network = find(rules, 'input').value.trim();
 	event.preventDefault();
-	act(find(rules, '.add'), () => replace(network, { action: find(rules, 'select').value, network }));
+	act(find(rules, '.add'), () => post('security/add-rule', { action: find(rules, 'select').value, network }).then(saved));
 };
 limits.onsubmit = (event) => {
 	event.preventDefault();
-	act(find(limits, 'button'), () => save(Object.fromEntries([...limits.querySelectorAll('input')].map((input) => [input.name, input.valueAsNumber]))));
+	// Another admin may just have changed one of the other limits.
+	const edited = [...limits.querySelectorAll('input')].filter((input) => input.value !== input.defaultValue);
+	const body = Object.fromEntries(edited.map((input) => [input.name, input.valueAsNumber]));
+	act(find(limits, 'button'), () => request('PUT', '/_playground/security/settings', { body }).then(saved));
 };
