@@ -71,6 +71,8 @@ static void run(void)
 		enter(BENCH_RUNNING);
 		load_run(&current, on_progress);
 		end = shared_stopping() ? BENCH_STOPPED : BENCH_FINISHED;
+	} else if (shared_stopping()) {
+		end = BENCH_STOPPED;
 	} else {
 		strcpy(current.trouble,
 			"cannot create the items: the cluster has no quorum or is full; restart nodes or delete items");

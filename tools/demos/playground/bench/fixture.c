@@ -6,6 +6,7 @@
 
 #include "base/duration.h"
 #include "playground/nodes/board.h"
+#include "shared.h"
 
 enum { PATIENCE_US = 3 * REPLY_WAIT_US };
 
@@ -44,8 +45,19 @@ bool fixture_gone(void)
 	return true;
 }
 
+/* Returns true if the playground has stopped, or if the run is to stop and too few nodes are left to take a write. */
+static bool hopeless(void)
+{
+	int up = 0;
+
+	for (int id = 0; id < NODES; id++)
+		up += node_state(id) == NODE_RUNNING || node_state(id) == NODE_STARTING;
+	return fixture_gone() || (shared_stopping() && up <= NODES / 2);
+}
+
 /* Performs `operation` on every item, with retries. If an item to be created exists already, it is overwritten. Returns
- * false on a timeout, or if the playground stops. */
+ * false if it gives up. A run that is to stop sends only deletions. It still waits for its other replies, because an item
+ * that is created after its deletion would stay. */
 static bool for_all(enum operation operation, int first_node)
 {
 	struct connection connections[FIXTURE_ITEMS] = {0};
@@ -53,8 +65,10 @@ static bool for_all(enum operation operation, int first_node)
 	bool done[FIXTURE_ITEMS] = {0};
 	int left = FIXTURE_ITEMS;
 
-	for (int64_t now_us; left > 0 && (now_us = monotonic_us()) < end_us && !fixture_gone();) {
+	for (int64_t now_us; left > 0 && (now_us = monotonic_us()) < end_us && !hopeless();) {
 		const int node = fixture_node(first_node);
+		const bool sending = operation == OP_DELETE || !shared_stopping();
+		bool waiting = false;
 
 		for (unsigned i = 0; i < FIXTURE_ITEMS; i++) {
 			struct connection *connection = &connections[i];
@@ -63,13 +77,16 @@ static bool for_all(enum operation operation, int first_node)
 			if (status / 100 == 2 || (status == 404 && operation == OP_DELETE)) {
 				done[i] = true;
 				left--;
-			} else if (status == 409) {
+			} else if (sending && status == 409) {
 				fixture_send(connection, node, OP_WRITE, i);
-			} else if (!done[i] && !connection->busy &&
+			} else if (sending && !done[i] && !connection->busy &&
 				now_us - connection->began_us >= RETRY_US) {
 				fixture_send(connection, node, operation, i);
 			}
+			waiting |= connection->busy;
 		}
+		if (!sending && !waiting)
+			break;
 		connections_wait(left > 0 ? now_us + RETRY_US : now_us);
 	}
 	for (int i = 0; i < FIXTURE_ITEMS; i++)

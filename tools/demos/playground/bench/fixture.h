@@ -10,13 +10,14 @@ enum { FIXTURE_ITEMS = 64 };
 enum operation { OP_CREATE, OP_WRITE, OP_READ, OP_DELETE };
 
 /* Creates the benchmark's items, each with a description of `size` bytes. Returns false on a timeout, or if the
- * playground stops. */
+ * run or the playground stops. */
 bool fixture_create(size_t size);
 
 /* Starts an HTTP request to `node` that performs `operation` on the benchmark's item number `item`. */
 void fixture_send(struct connection *connection, int node, enum operation operation, unsigned item);
 
-/* Deletes the benchmark's items. Returns false on a timeout, or if the playground stops. */
+/* Deletes the benchmark's items. Returns false on a timeout, if the playground stops, or if the run is stopped while
+ * most nodes are down. */
 bool fixture_remove(void);
 
 /* Returns `node` if it is running, or else the next running node, wrapping around after the last. If no node is running,

@@ -120,4 +120,4 @@ form.onsubmit = (event) => {
 	const plan = Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, name === 'type' ? value : Number(value)]));
 	act(start, () => post('benchmark/start', plan).then(refresh), find(panel, '.rates'));
 };
-onClick(stop, () => post('benchmark/stop').then(refresh).then(() => 'Stopped the benchmark.'));
+onClick(stop, () => post('benchmark/stop').then(refresh).then(() => 'Stopping the benchmark.'));
