@@ -172,13 +172,15 @@ static void mounts_leave(void)
 {
 	int64_t end_ms = monotonic_ms() + 1000;
 
+	/* All web servers go first, or one of them would tell its page that the others were killed. */
+	for (int id = own.first; id <= own.last; id++)
+		group_signal(board->nodes[id].groups[PART_WEB], SIGKILL);
 	for (int id = own.first; id <= own.last; id++) {
 		struct board_node *node = &board->nodes[id];
 
 		node->desired_state = NODE_KILLED;
 		if (board->run.node == id)
 			group_signal(board->run.group, SIGTERM);
-		group_signal(node->groups[PART_WEB], SIGKILL);
 		group_signal(node->groups[PART_MOUNT],
 			node->paused || node->hang_ms ? SIGKILL : SIGTERM);
 	}

@@ -39,7 +39,7 @@ export function auditWords(line, node) {
 	case 'deny': return `${node} did not get the lock ${name}, because ${line.cooldown ? 'the job ran recently' : REFUSALS[reason] ?? reason}`;
 	case 'force-break': return `${node} lost the lock ${name}, because it was released by force`;
 	case 'stale-break': return `${node} lost the lock ${name}, because it expired`;
-	case 'auto-prune': return `${node} lost the lock ${name}, because ${reason === 'gone' ? 'the node left the cluster' : 'its process ended'}`;
+	case 'auto-prune': return `${node} lost the lock ${name}, because ${reason === 'gone' ? 'the session that held it ended' : 'its process ended'}`;
 	case 'freeze': return `The lock ${name} was frozen${detail ? ` (${detail})` : ''}`;
 	case 'unfreeze': return `The lock ${name} was unfrozen`;
 	case 'thaw': return `The freeze on ${name} expired`;
@@ -47,7 +47,8 @@ export function auditWords(line, node) {
 	case 'watch': return `Lokt now expects ${name} to succeed regularly`;
 	case 'ack': return `The alert for ${name} was acknowledged`;
 	case 'join': return `${node} joined the cluster`;
-	case 'gone': return `${node} ${detail === 'silent' ? 'stopped answering, and was dropped from' : 'left'} the cluster`;
+	// Unless the node left by itself, it may be healthy by now, and have a new session.
+	case 'gone': return detail === 'left' ? `${node} left the cluster` : `An old session of ${node} ${detail === 'silent' ? 'timed out' : 'ended'}`;
 	case 'forget': return 'The space of a removed file was freed';
 	case 'settings': return 'The cluster’s settings were recorded';
 	default: return [`${node} logged ${event}`, name, reason, detail].filter(Boolean).join(' · ');

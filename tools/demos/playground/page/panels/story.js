@@ -5,7 +5,7 @@ import { find, make } from '../lib/dom.js';
 import { clock, count, duration } from '../lib/format.js';
 import { markGraphs } from '../lib/graph.js';
 import { on } from '../lib/live.js';
-import { healthy } from '../lib/nodes.js';
+import { healthy, originOf } from '../lib/nodes.js';
 
 const KEPT = 30;
 /** @type {Record<string, string>} */
@@ -16,9 +16,13 @@ const story = find(document, '#story');
 const absent = new Map();
 /** @type {Status | undefined} */
 let before;
-/** The term of the last leader, and when the page last saw it lead. */
+/** The term of the last leader, and the latest time at which its successor's election had not begun. */
 let term = 0;
 let ledAt = 0;
+/** Where the story has last said that the page gets its data. */
+let source = location.origin;
+/** True from when no node answers until the cluster works again. The page cannot know what happened in between. */
+let away = false;
 
 /** @param {string} tone @param {string} text */
 function tell(tone, text) {
@@ -40,11 +44,19 @@ function tellNodes(old, status) {
 			markGraphs(`Node ${node.id} back`, 'dim');
 		}
 	}
-	if (old.node_id !== status.node_id) tell('warn', `This page now gets its data from node ${status.node_id}. If you need to reload it, open ${status.nodes[status.node_id].url}.`);
+}
+
+/** While the page's own node is healthy, the feed only passes through the others. @param {Status} status */
+function tellSource({ nodes, node_id: id }) {
+	const origin = originOf(nodes[id]);
+	if (origin === source || nodes.some((node) => node.id !== id && originOf(node) === location.origin && healthy(node))) return;
+	source = origin;
+	tell('warn', `This page now gets its data from node ${id}. If you need to reload it, open ${nodes[id].url}.`);
 }
 
 /** @param {Status} status */
 function tellLeader(status) {
+	if (status.nodes.filter((node) => !(node.state in FAULTS)).length < 2) ledAt = Date.now(); // An election needs a majority.
 	if (status.leader === null || status.nodes[status.leader].state !== 'running') return;
 	if (term && status.term > term) {
 		tell('good', `Node ${status.leader} was elected leader for term ${status.term} within ${duration(Date.now() - ledAt)}.`);
@@ -54,8 +66,26 @@ function tellLeader(status) {
 	ledAt = Date.now();
 }
 
+/** Takes up the story again, once no node is starting any more. @param {Status} status */
+function tellReturn(status) {
+	if (!status.quorum || !status.nodes.every((node) => healthy(node) || node.state in FAULTS)) return;
+	away = false;
+	term = 0;
+	absent.clear();
+	for (const node of status.nodes) if (!healthy(node)) absent.set(node.id, 0);
+	tell('good', `The playground answers again, and node ${status.leader} is the leader.`);
+}
+
+on('offline', () => {
+	if (!away) tell('bad', 'No node answers.');
+	away = true;
+});
+
 on('status', (status) => {
+	if (away) tellReturn(status);
+	if (away) return;
 	tellNodes(before ?? status, status);
+	tellSource(status);
 	tellLeader(status);
 	before = status;
 });
