@@ -1,5 +1,5 @@
 // Draws the benchmark panel, with its settings, live graphs and results.
-import { act, onClick } from '../lib/action.js';
+import { act, enable, onClick } from '../lib/action.js';
 import { get, poll, post } from '../lib/api.js';
 import { find, list, show, stamp } from '../lib/dom.js';
 import { capital, count, duration, number } from '../lib/format.js';
@@ -71,8 +71,8 @@ function follow() {
 }
 
 const showRun = drawer(panel, (/** @type {Run} */ run) => {
-	start.disabled = Boolean(run.active);
-	stop.disabled = !run.active;
+	enable(start, !run.active);
+	enable(stop, run.active);
 	show(panel, '.state', capital(run.state), run.active ? 'warn' : { finished: 'good', failed: 'bad' }[run.state] ?? '');
 	find(panel, 'progress').value = run.elapsed_secs / run.duration_secs || 0;
 	if (run.state === 'idle') return;
