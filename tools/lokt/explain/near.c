@@ -184,27 +184,36 @@ static bool is_cron_namesake(const char *job, const char *name)
 		fnmatch("*" CRON_HASH "-*", job + len, 0) == 0;
 }
 
+static bool is_watched(const struct mount *mount, const char *name)
+{
+	cJSON *records = records_about(mount, name);
+	bool watched = false;
+
+	json_each(record, records, "jobs")
+		watched |= json_is(record, "name", name) && json_object(record, "watch");
+	cJSON_Delete(records);
+	return watched;
+}
+
+/* It lists jobs/, since the names alone are a small part of jobs.json. */
 void cron_namesakes_say(const struct mount *mount, const char *name)
 {
-	if (!hints_are_wanted() || !is_plain(name))
+	char path[PATH_MAX];
+
+	if (!hints_are_wanted() || !is_plain(name) || mount_path(mount, "", "jobs", path) != 0)
 		return;
-	cJSON *records = records_read(mount, NULL);
-	const char *jobs = "", *previous = "";
+	DIR *stream = opendir(path);
+	const char *jobs = "";
 	int count = 0;
 
-	json_each(record, records, "jobs") {
-		const char *job = json_text(record, "name");
-
-		if (!json_object(record, "watch") || !is_cron_namesake(job, name) ||
-			strcmp(job, previous) == 0)
-			continue;
-		if (count++ < NAMESAKES_MAX)
-			jobs = str_join(", ", jobs, job);
-		previous = job;
-	}
+	for (const struct dirent *entry; stream && (entry = readdir(stream));)
+		if (is_cron_namesake(entry->d_name, name) && is_watched(mount, entry->d_name) &&
+			count++ < NAMESAKES_MAX)
+			jobs = str_join(", ", jobs, str("%s", entry->d_name));
+	if (stream)
+		closedir(stream);
 	if (count > 0)
 		say("%s does not cover the job%s %s%s; a job's lock has its full name", name,
 			str_plural(count), jobs,
 			str_if(count > NAMESAKES_MAX, " and %d more", count - NAMESAKES_MAX));
-	cJSON_Delete(records);
 }
