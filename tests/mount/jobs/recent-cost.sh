@@ -51,6 +51,7 @@ cheap last backup --within 1 hour
 cheap audit --since 10m ago
 cheap stats --since 10m
 cheap stats backup --since 10m
+cheap jobs --html --since 10m
 whole "recent lines" 10m
 same "a run that is not recent" ok "$("$LOKT" last backup old --json | command jq -r '.names[1].verdict')"
 code 2 last failing
