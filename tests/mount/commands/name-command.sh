@@ -45,6 +45,12 @@ for command in status audit; do
 	code 0 $command pasted
 	told "née??fix"
 done
+# Latin-1 stays readable, and so do emoji with joiners.
+code 0 freeze latin 1h --reason $'f\xfcr M\xfcller\x9b, 👩‍💻'
+for command in status audit; do
+	code 0 $command latin
+	told "für Müller?, 👩‍💻"
+done
 : >"$M/files/Ada’s.lock"
 code 0 audit "files/Ada’s.lock"
 told "files/Ada’s.lock"

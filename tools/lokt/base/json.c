@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "core/base/text.h"
+#include "core/base/utf8.h"
 #include "output.h"
 #include "spelling.h"
 
@@ -30,6 +31,29 @@ static void path_spell(cJSON *item)
 	spelling_make(spelt, item->valuestring);
 	cJSON_SetValuestring(item, spelt);
 	free(spelt);
+}
+
+/* Takes each byte of a string that is not UTF-8 for a letter of Latin-1, in which an older script may write a reason. */
+static void latin_convert(cJSON *item)
+{
+	const char *from = item->valuestring;
+	char *converted = utf8_length(from) < 0 ? malloc(2 * strlen(from) + 1) : nullptr;
+	char *to = converted;
+
+	if (!converted)
+		return;
+	while (*from) {
+		const char *end = from;
+
+		for (const bool valid = utf8_next(&end) != UTF8_INVALID; from < end; from++) {
+			if (!valid)
+				*to++ = (char)(0xc0 | (unsigned char)*from >> 6);
+			*to++ = valid ? *from : (char)(*from & 0xbf);
+		}
+	}
+	*to = '\0';
+	cJSON_SetValuestring(item, converted);
+	free(converted);
 }
 
 /* The mount writes \u00ff for the byte 0xff, which cJSON would read as a character of two bytes. Puts such bytes
@@ -59,6 +83,8 @@ static void tree_clean(cJSON *item)
 			text_clean(item->string);
 		if (is_path(item))
 			path_spell(item);
+		else if (cJSON_IsString(item))
+			latin_convert(item);
 		if (cJSON_IsString(item))
 			text_clean(item->valuestring);
 		tree_clean(item->child);
