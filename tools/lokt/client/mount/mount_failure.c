@@ -86,6 +86,8 @@ void mount_failure_say(const struct mount *mount, int err)
 	} else if (err == EACCES) {
 		say("permission denied: %s was mounted without -o allow_other, so only its owner can use it, or you may not enter a parent directory; to start a lock service of your own: %s mount",
 			mount->root, remount_words("lokt", false));
+	} else if (err == ENOLCK) {
+		say("%s: " MOUNT_NO_VIEWS, mount->root);
 	} else if (err == EROFS) {
 		say("the mount is read-only here; %s", mount_writable_advice(mount));
 	} else {

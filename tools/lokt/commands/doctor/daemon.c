@@ -70,26 +70,25 @@ static bool part_look(struct part *part)
 	return true;
 }
 
-/* Whether the last word of its command line is the mount point; `serves`: and it says that it is the
- * server. */
+/* Whether a word of its command line is the mount point; `serves`: and it says that it is the server. */
 static bool process_is_for(pid_t pid, const char *root, bool *serves)
 {
 	char path[64], *word = NULL;
 	size_t room = 0;
-	bool last = false;
+	bool found = false;
 	FILE *file;
 
 	*serves = false;
 	snprintf(path, sizeof(path), "/proc/%d/cmdline", (int)pid);
 	file = fopen(path, "re");
 	while (file && getdelim(&word, &room, '\0', file) > 0) {
-		last = strcmp(word, root) == 0;
+		found |= strcmp(word, root) == 0;
 		*serves |= strcmp(word, "--serve") == 0;
 	}
 	free(word);
 	if (file)
 		fclose(file);
-	return last;
+	return found;
 }
 
 /* Finds both processes of a mount that does not answer. */
