@@ -122,6 +122,16 @@ for command in "${commands[@]}"; do
 done
 ! "${conda[@]}" tools/install --prefix "$T/prefix" >said 2>&1 && grep -q 'conda deactivate' said || fail "the install does not name conda"
 
+# Meson remembers the compiler of a build from before the requirement. Each command changes to the present one.
+cp meson.build small.build
+for command in "${commands[@]}"; do
+	rm -rf build build-quick
+	CC='cc -DOLD' $command >said 2>&1 || fail "$command fails"
+	echo "assert('-DOLD' not in meson.get_compiler('c').cmd_array(), 'gcc 12 is too old')" >>meson.build
+	$command >said 2>&1 || fail "$command keeps the old compiler"
+	cp small.build meson.build
+done
+
 # The playground is built once.
 ln -s /bin/true bin/etcd
 rm -rf build build-quick && tools/quickstart >said 2>&1 || fail "the quickstart fails"
