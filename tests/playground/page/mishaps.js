@@ -69,6 +69,14 @@ async function doubleClick(page) {
 	await agreed(page);
 }
 
+/** Each click on Take asks for one more hold, however soon it follows the last. */
+async function quickTakes(page) {
+	await choose(page, 'quick', 'shared');
+	await page.fill('[name=seconds]', '1');
+	assert.deepEqual(await changesOf(page, () => twice(page, '.takers [value="1"]', 'Take')), Array(2).fill('POST /_playground/locks/take'));
+	await page.waitForSelector('[aria-busy]', { state: 'detached' });
+}
+
 /** The newer version fills only the fields that the visitor has not changed. */
 async function newerVersion(page) {
 	const { id } = await visitor(page, 'POST', '', { name: 'disputed' });
@@ -212,6 +220,8 @@ async function advice(page) {
 
 /** The page asks only node 2 about the jobs of node 2, even if it leaves its own node while those requests wait. */
 async function otherNode(page) {
+	// The page still asks about the job of an earlier scene until that has ended.
+	await page.locator('#shell .badge', { hasText: 'running' }).first().waitFor({ state: 'detached' });
 	const asked = new Set();
 	let waiting = true;
 	await page.route('**/locks/jobs/*', (route) => {
@@ -252,4 +262,4 @@ async function startAgain(page) {
 	assert.equal((await visitor(page, 'GET', `/${id}`)).name, 'lasting');
 }
 
-export default { doubleClick, newerVersion, slowSave, lostReply, keyboard, advice, otherNode, startAgain };
+export default { doubleClick, quickTakes, newerVersion, slowSave, lostReply, keyboard, advice, otherNode, startAgain };

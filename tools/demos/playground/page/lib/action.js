@@ -47,11 +47,11 @@ export function enable(button, enabled) {
 }
 
 // The first click may give a button another meaning, or put another button in its place. So a double click or a held key acts
-// only once, except on the buttons that turn pages.
+// only once, except on the buttons that turn pages. Each click on Take asks for one more hold.
 for (const type of /** @type {const} */ (['click', 'keydown'])) {
 	document.addEventListener(type, (event) => {
 		const button = /** @type {Element} */ (event.target).closest('button');
-		const repeated = event instanceof KeyboardEvent ? event.repeat && event.key === 'Enter' : event.detail > 1;
+		const repeated = event instanceof KeyboardEvent ? event.repeat && event.key === 'Enter' : event.detail > 1 && !button?.matches('.takers [value]');
 		if (!button || !(repeated && !button.matches('.previous, .next') || type === 'click' && button.ariaDisabled)) return;
 		event.preventDefault();
 		event.stopPropagation();
