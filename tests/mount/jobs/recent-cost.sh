@@ -57,6 +57,16 @@ same "a run that is not recent" ok "$("$LOKT" last backup old --json | command j
 code 2 last failing
 told "last success"
 
+# ---- a hold ends within the period, but by the job's record its command had succeeded before ----
+fill 600000
+code 0 guard lingering --owner ada -- sh -c 'sleep 600 >/dev/null 2>&1 & echo $! >stuck.pid'
+kill "$(<stuck.pid)"
+code 0 wait lingering
+cat "$M/status.json" >copy/status.json && cat "$M/audit.jsonl" >copy/audit.jsonl
+command jq -c --arg ts "$(date -ud '90 minutes ago' +%FT%T.000Z)" '.jobs[].last_success_ts = $ts' "$M/jobs.json" >copy/jobs.json
+code 2 last lingering --within 1h --owner ada --mount "$T/copy"
+rm copy/jobs.json
+
 # ---- a hold that began long before its end was lost, which only its grant shows ----
 clock -7200
 hold holder long
@@ -86,3 +96,25 @@ code 0 audit failing --since 10m
 told "exit 1"
 cheap audit --since "$since"
 whole "after a restart" 10m
+
+# ---- a command has failed before the period, but a process that it left behind still has the lock ----
+code 1 guard stuck -- sh -c 'sleep 600 >/dev/null 2>&1 & echo $! >stuck.pid; exit 1'
+fill 600000
+clock 18000
+same "the outcome of a current hold" 1 "$("$LOKT" stats --since "@$((EPOCHSECONDS + 16200))" --json |
+	command jq '.names[] | select(.name == "stuck").last.exit')"
+kill "$(<stuck.pid)"
+code 0 wait stuck
+
+# ---- a gap in the period is told with the real beginning of the log ----
+clock 21600
+since=@$((EPOCHSECONDS + 19800))
+code 0 guard damaged -- true
+code 0 guard backup -- true
+lokt_stop
+sed -i '/"event":"acquire","name":"damaged"/s/damaged/Damaged/' "$(grep -rl '"name":"damaged"' "$S" | tail -n 1)"
+lokt_start
+code 0 stats
+begins=$(grep 'The log begins' "$T/said") || fail "no gap is told: $(<"$T/said")"
+code 0 stats --since "$since"
+same "the log's beginning" "$begins" "$(grep 'The log begins' "$T/said")"

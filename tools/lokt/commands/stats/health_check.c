@@ -88,10 +88,10 @@ bool health_check_is_settled(
 	const struct health_check *check, const struct stats_query *query, int64_t within_ms)
 {
 	const int64_t from_ms = query->now_ms - within_ms;
+	/* health_check_backdate() may move the success of a hold that has lingered out of the period. */
+	const bool recent = check->success_ms >= from_ms && !check->success.lingered;
 
-	return check->settled &&
-		(!within_ms || check->success_ms >= from_ms ||
-			log_covers(&query->coverage, from_ms));
+	return check->settled && (!within_ms || recent || log_covers(&query->coverage, from_ms));
 }
 
 /* Returns the verdict for --within: whether a run has succeeded in the last `within_ms`. One success is enough, unless

@@ -16,6 +16,7 @@
 #include "base/output.h"
 #include "client/freeze.h"
 #include "client/log/history.h"
+#include "client/records.h"
 #include "holds.h"
 #include "line.h"
 
@@ -217,17 +218,48 @@ static int pass_run(struct pass *pass, const cJSON *status)
 
 	coverage->broken |= coverage->last_seq < pass->last_seq;
 	pass->lacking |= coverage->first_seq == 0 || coverage->first_seq > pass->last_seq;
+	/* A report on a period with a gap says where the log begins, and counts all its gaps. */
+	pass->lacking |= query->since_ms && coverage->complete_ms >= query->since_ms;
 	if (err == 0)
 		present_each(status, query->now_ms, present_see, pass);
 	holds_finish(&pass->holds);
 	return err == 0 && query->tally.failed ? ENOMEM : err;
 }
 
+static bool is_held(const cJSON *status, const char *name, int64_t token)
+{
+	json_each(lock, status, "locks")
+		if (json_is(lock, "name", name))
+			json_each(holder, lock, "holders")
+				if (json_int(holder, "token", 0) == token)
+					return true;
+	return false;
+}
+
+/* Returns the time from which lines are needed. That is before --since if a command had failed by then and its processes still
+ * hold the lock, because status.json does not have that outcome. */
+static int64_t needed_since_ms(const struct stats_query *query, const cJSON *status)
+{
+	cJSON *records = records_read(&query->target.mount, nullptr);
+	int64_t since_ms = query->since_ms;
+
+	json_each(record, records, "jobs") {
+		const cJSON *last = json_object(record, "last");
+
+		if (json_is(last, "event", "outcome") &&
+			is_held(status, json_text(record, "name"), json_int(last, "token", -1)))
+			since_ms = MIN(since_ms, record_time_ms(last, "ended_ts"));
+	}
+	cJSON_Delete(records);
+	return since_ms;
+}
+
 /* Returns the offset in the log `fd` from which on it has all the lines that the query needs. A trial of more than a quarter of
  * the log would save too little. */
 static off_t start_find(struct stats_query *query, const cJSON *status, int fd)
 {
-	const off_t old = query->since_ms ? history_offset_before(fd, query->since_ms) : 0;
+	const off_t old =
+		query->since_ms ? history_offset_before(fd, needed_since_ms(query, status)) : 0;
 	struct stat st;
 
 	if ((old == 0 && !query->suffices) || fstat(fd, &st) < 0)
