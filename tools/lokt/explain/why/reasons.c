@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "awaited.h"
 #include "base/str.h"
@@ -35,6 +36,8 @@
 
 #define SHOWN 5 /* holders, and waiters, before "and N more" */
 
+#define REACH_NEAR (128L << 10) /* bytes at the end of the log that are read if all is well */
+
 /* Notes whether the file that has the path now was ever locked. */
 static void past_note(struct reasons *reasons, const cJSON *event)
 {
@@ -42,6 +45,7 @@ static void past_note(struct reasons *reasons, const cJSON *event)
 		event_has_path(event, "to", reasons->name)) {
 		reasons->past = PAST_NEVER_LOCKED;
 		reasons->node = json_int(event, "node", 0);
+		reasons->created = json_is(event, "event", "create");
 	} else if (json_is(event, "event", "acquire") || event_ends(json_text(event, "event"))) {
 		reasons->past = PAST_LOCKED;
 	}
@@ -62,25 +66,25 @@ static void writer_note(struct reasons *reasons, const cJSON *event)
 		cJSON_AddStringToObject(file, "written_on", host_of(event));
 }
 
-/* The file may have been locked under another name, before a rename or through a hard link. */
-static enum past past_find(const struct reasons *reasons, const struct mount *mount)
+/* A callback for history_within(). Notes a grant of the file under any name. */
+static bool grant_see(cJSON *event, void *data)
 {
-	cJSON *grant = reasons->past == PAST_NEVER_LOCKED
-		? history_last(mount, "acquire", NULL, "file", reasons->node)
-		: NULL;
-	const enum past past = grant ? PAST_LOCKED : reasons->past;
+	struct reasons *reasons = data;
 
-	cJSON_Delete(grant);
-	return past;
+	if (json_is(event, "event", "acquire") && json_int(event, "file", -1) == reasons->node)
+		reasons->past = PAST_LOCKED;
+	return false;
 }
 
-/* Keeps the denials and the end of the last hold; history_each(). */
+/* Keeps the denials and the end of the last hold; history_within(). */
 static bool history_see(cJSON *event, void *data)
 {
 	struct reasons *reasons = data;
 	const char *kind = json_text(event, "event");
 	cJSON **place = NULL;
 
+	if (reasons->created)
+		grant_see(event, reasons);
 	if (!event_concerns(event, reasons->name))
 		return false;
 	past_note(reasons, event);
@@ -97,6 +101,55 @@ static bool history_see(cJSON *event, void *data)
 	if (place)
 		*place = event;
 	return place != NULL;
+}
+
+/* Fills in what the last `reach` bytes of the log say about the target. A longer reach may follow a shorter one. */
+static void history_read(struct reasons *reasons, const struct target *target, off_t reach)
+{
+	char needle[SPELLING_ROOM + 2];
+
+	if (reach <= reasons->reach)
+		return;
+	reasons->reach = reach;
+	reasons->created = false;
+	for (int i = 0; i < DENIALS; i++) {
+		cJSON_Delete(reasons->denials[i]);
+		reasons->denials[i] = nullptr;
+	}
+	snprintf(needle, sizeof(needle), "\"%s\"", target->name);
+	if (*target->path) /* the log may spell odd bytes and long paths differently */
+		needle[1 + strcspn(target->name, "/%")] = '\0';
+	history_within(&target->mount, reach, needle, history_see, reasons);
+	if (!*target->path || reasons->past != PAST_NEVER_LOCKED || reasons->created)
+		return;
+	/* The file may have been locked under another name, before a rename or through a hard link. */
+	snprintf(needle, sizeof(needle), "\"file\":%" PRId64 ",", reasons->node);
+	history_within(&target->mount, reach, needle, grant_see, reasons);
+}
+
+/* Returns how much of the log to read at first. If a name has no job record, as with a lease, only the log says how its last hold
+ * ended. */
+static off_t reach_choose(const struct target *target, const cJSON *status)
+{
+	const bool known = *target->path || json_true(status, "recorded");
+
+	return known && json_is(status, "state", "free") ? REACH_NEAR : HISTORY_REACH;
+}
+
+void reasons_look_back(struct reasons *reasons, const struct target *target)
+{
+	history_read(reasons, target, HISTORY_REACH);
+}
+
+/* Returns true if lines before those that were read cannot change the file's verdict. Only the log says
+ * whether programs lock a file with flock or fcntl, so the verdict on an old PID file needs them. */
+static bool file_is_settled(const struct reasons *reasons, const struct target *target)
+{
+	struct stat st;
+
+	if (!json_object(reasons->status, "file"))
+		return lstat(target->path, &st) < 0 && errno == ENOENT;
+	return reasons->created || reasons->past == PAST_LOCKED;
 }
 
 static void command_add(cJSON *holder)
@@ -141,7 +194,6 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 {
 	const struct mount *mount = &target->mount;
 	const char *name = target->name;
-	char needle[SPELLING_ROOM + 2];
 	char label[LABEL_ROOM];
 	cJSON *holder;
 	int shown = 0;
@@ -164,13 +216,11 @@ int reasons_ask(struct reasons *reasons, const struct target *target)
 	}
 	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(reasons->status, "waiters"))
 		place_note(holder);
-	snprintf(needle, sizeof(needle), "\"%s\"", name);
-	if (*target->path) /* the log may spell odd bytes and long paths differently */
-		needle[1 + strcspn(name, "/%")] = '\0';
-	history_each(mount, needle, history_see, reasons);
+	history_read(reasons, target, reach_choose(target, reasons->status));
+	if (*target->path && !file_is_settled(reasons, target))
+		reasons_look_back(reasons, target);
 	if (*target->path)
-		lockfile_judge(
-			&reasons->lockfile, target, reasons->status, past_find(reasons, mount));
+		lockfile_judge(&reasons->lockfile, target, reasons->status, reasons->past);
 	keepers_find_flock(reasons->status);
 	cJSON_DeleteItemFromObjectCaseSensitive(reasons->status, "daemon");
 	label_choose(NULL, NULL, label);

@@ -3,6 +3,7 @@
 #define TOOLS_REASONS_H
 
 #include <stdbool.h>
+#include <sys/types.h>
 
 #include <cjson/cJSON.h>
 
@@ -25,14 +26,20 @@ struct reasons {
 	bool counts;             /* `job` is watched, and takes any hold for a run */
 	bool trouble; /* the caller has printed a job's trouble, so "is free" would mislead */
 	int64_t node; /* the number of the file in the log; 0: not known */
+	off_t reach;  /* how many bytes at the end of the log were read */
+	bool created; /* the lines that were read include that file's creation */
 	char awaited[NAME_MAX_LEN + 1]; /* a lock that a holder's job waits for, or "" */
 	enum past past;                 /* of a file */
 	struct lockfile lockfile;       /* of a file; USE_FREE for a name */
 };
 
-/* Asks the mount about the target. Returns 0 or an errno; either way, finish it. */
+/* Asks the mount about the target. For a free name that has a job record, it reads only the log's last 128 KiB.
+ * Returns 0 or an errno; either way, finish it. */
 int reasons_ask(struct reasons *reasons, const struct target *target);
 void reasons_finish(struct reasons *reasons);
+
+/* Looks for the denials and the last hold as far back as history_each() reads. */
+void reasons_look_back(struct reasons *reasons, const struct target *target);
 
 /* Returns true if the holder, freeze or cooldown `item` comes from a host that is no longer in the cluster. */
 bool reasons_host_is_gone(const struct reasons *reasons, const cJSON *item);
