@@ -8,8 +8,8 @@ time='test("^20[0-9]{2}-[01][0-9]-[0-3][0-9]T[0-2][0-9]:[0-5][0-9]:[0-6][0-9][.]
 
 # Nobody uses it.
 check "an unused name" jq -e '. == {"version": 1, "name": "unused", "state": "free",
-	"holder": null, "holders": [], "waiters": [], "freeze": null}' "$M/status/unused.json"
-same "the order of the members" "version name state holder holders waiters freeze" \
+	"holder": null, "holders": [], "waiters": [], "freeze": null, "recorded": false}' "$M/status/unused.json"
+same "the order of the members" "version name state holder holders waiters freeze recorded" \
 	"$(status unused 'keys_unsorted | join(" ")')"
 same "looking leaves nothing behind" 0 "$(jq '.locks | length' "$M/status.json")"
 
@@ -70,7 +70,7 @@ same "its members" "version host now daemon log locks freezes all_freezes totals
 check "one lock there is the same as in its own file" jq -s -e '
 	def still: del(.. | .age_ms?, .remaining_ms?, .waited_ms?);
 	(.[0].locks[] | select(.name == "z") | del(.version) | still)
-		== (.[1] | del(.version) | still)' "$M/status.json" "$M/status/z.json"
+		== (.[1] | del(.version, .recorded) | still)' "$M/status.json" "$M/status/z.json"
 rm "$M/freezes/w"
 
 # One moment per open, however slowly it is read.
