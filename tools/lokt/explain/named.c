@@ -286,13 +286,17 @@ static const char *out_text(const cJSON *pool, const cJSON *slot)
 /* Says who has a slot, or returns "". */
 static const char *held_text(const cJSON *pool, const cJSON *slot)
 {
+	const int64_t token = json_int(slot, "token", -1);
+
 	json_each(item, pool, "holders") {
+		/* This runs for each pair of slot and holder, where party_of() would be too slow. */
+		if (json_int(item, "token", 0) != token)
+			continue;
 		const struct party holder = party_of(item);
 
-		if (holder.token == json_int(slot, "token", -1))
-			return str("held by %s (%s)", who_text(&holder),
-				str_join(", ", process_text(&holder), duration_text(holder.age_ms),
-					holder_reason_text(&holder)));
+		return str("held by %s (%s)", who_text(&holder),
+			str_join(", ", process_text(&holder), duration_text(holder.age_ms),
+				holder_reason_text(&holder)));
 	}
 	return "";
 }
