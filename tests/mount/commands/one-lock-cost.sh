@@ -31,7 +31,10 @@ for question in "${questions[@]}"; do
 	alone+=("$(bytes $question)")
 done
 log=$(stat -c %s "$M/audit.jsonl")
+last=$(bytes last one)
 watches_set 200
+# last reads the log and status.json, so it comes before the leases.
+within "the bytes of lokt last one" 1 $((last + 10000 + $(stat -c %s "$M/audit.jsonl") - log)) "$(bytes last one)"
 for i in {1..200}; do
 	echo 1h >"$M/leases/l$i"
 done
