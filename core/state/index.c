@@ -5,8 +5,7 @@
 #include <stdlib.h>
 
 #include "claim.h"
-
-#define FNV_PRIME 0x100000001b3
+#include "core/base/fnv.h"
 
 /* A key of a claim, or one of its ranges. */
 struct mark {
@@ -32,11 +31,7 @@ uint64_t process_key(struct process_id process)
 
 uint64_t label_key(const char *label)
 {
-	uint64_t hash = 0;
-
-	for (; *label; label++)
-		hash = (hash ^ (unsigned char)*label) * FNV_PRIME;
-	return hash;
+	return fnv_add(0, label);
 }
 
 uint64_t handle_key(uint32_t host, const struct locker *locker)

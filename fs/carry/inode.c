@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "carry.h"
+#include "core/base/fnv.h"
 #include "core/base/list.h"
 
 static const struct fixed {
@@ -163,15 +164,11 @@ void inode_forget(struct inodes *inodes, uint64_t number, uint64_t lookups)
  * below 2^53, which JavaScript can still tell from the next. */
 uint64_t inode_shown(const struct inode *inode)
 {
-	uint64_t hash = (0xcbf29ce484222325 ^ inode->dir) * 0x100000001b3;
-
 	if (inode->dir == INODE_LOCKS)
 		return inode->number;
 	if (inode->dir == INODE_ROOT)
 		return inode_fixed(inode->text);
-	for (const char *c = inode->text; *c; c++)
-		hash = (hash ^ (unsigned char)*c) * 0x100000001b3;
-	return 1ULL << 52 | hash >> 12;
+	return 1ULL << 52 | fnv_add((FNV_START ^ inode->dir) * FNV_PRIME, inode->text) >> 12;
 }
 
 bool inode_is_log(const struct inode *inode)

@@ -1,6 +1,7 @@
 /* See lost_hold.h. */
 #include "lost_hold.h"
 
+#include "core/base/fnv.h"
 #include "core/rules/named_queue.h"
 #include "core/rules/slot.h"
 #include "core/state/lock.h"
@@ -25,11 +26,7 @@ struct rival_info {
 
 uint64_t name_key(const char *name)
 {
-	uint64_t hash = 0xcbf29ce484222325; /* FNV-1a */
-
-	for (; *name; name++)
-		hash = (hash ^ (unsigned char)*name) * 0x100000001b3;
-	return hash | NOTE_NAMED;
+	return fnv_add(FNV_START, name) | NOTE_NAMED;
 }
 
 /* Returns the inode in locks/ that the hold with the file handle `fh` has opened, or NULL. */

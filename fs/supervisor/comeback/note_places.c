@@ -13,6 +13,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "core/base/fnv.h"
 #include "core/base/linux.h"
 #include "fs/store/directory.h"
 #include "fs/store/machine_mark.h"
@@ -79,11 +80,7 @@ bool place_is_chosen(const char *state)
 
 void place_name(char name[PLACE_NAME], const char *prefix, const char *path)
 {
-	uint64_t hash = 0xcbf29ce484222325; /* FNV-1a */
-
-	for (const char *c = path; *c; c++)
-		hash = (hash ^ (unsigned char)*c) * 0x100000001b3;
-	snprintf(name, PLACE_NAME, "%s%016" PRIx64, prefix, hash);
+	snprintf(name, PLACE_NAME, "%s%016" PRIx64, prefix, fnv_add(FNV_START, path));
 }
 
 const char *place_in_home(const char *mountpoint, char base[PATH_MAX])

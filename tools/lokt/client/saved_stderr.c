@@ -14,6 +14,7 @@
 
 #include "base/system.h"
 #include "client/mount/mount.h"
+#include "core/base/fnv.h"
 
 #define SAVED_STDERR_BYTES 4096
 
@@ -39,14 +40,6 @@ bool saved_stderr_has_home(void)
 	return home_find() != NULL;
 }
 
-/* Adds `text` to an FNV-1a hash. */
-static uint64_t hash_add(uint64_t hash, const char *text)
-{
-	for (; *text; text++)
-		hash = (hash ^ (unsigned char)*text) * 0x100000001b3;
-	return hash;
-}
-
 /* Writes the path of the cache file for the lock `name`, or returns false if it cannot be determined. The path has a hash of
  * the host name and the resolved mount point, since hosts may share a home, and links may lead to a mount. XDG_CACHE_HOME is
  * ignored, because cron does not set it, and a job and its user's shell must agree on the path. */
@@ -58,7 +51,7 @@ static bool path_make(char path[PATH_MAX], const struct mount *mount, const char
 
 	if (!home || uname(&host) < 0 || !realpath(mount->root, root))
 		return false;
-	const uint64_t place = hash_add(hash_add(0xcbf29ce484222325, host.nodename), root);
+	const uint64_t place = fnv_add(fnv_add(FNV_START, host.nodename), root);
 
 	return snprintf(path, PATH_MAX, "%s/.cache/lokt/%s@%016" PRIx64, home, name, place) <
 		PATH_MAX;

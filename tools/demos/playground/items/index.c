@@ -4,6 +4,7 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "core/base/fnv.h"
 #include "memory.h"
 #include "unicode.h"
 
@@ -28,11 +29,9 @@ struct index_block {
 
 static size_t row_of(const void *key, size_t size)
 {
-	uint32_t hash = 2166136261u;
+	const uint64_t hash = fnv_add_bytes(FNV_START, key, size);
 
-	for (size_t i = 0; i < size; i++)
-		hash = (hash ^ ((const unsigned char *)key)[i]) * 16777619u;
-	return (hash ^ hash >> 16) % ROWS;
+	return (hash ^ hash >> 32) % ROWS;
 }
 
 static size_t row_of_text(const wchar_t *text, size_t len)
