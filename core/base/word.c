@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "number.h"
 #include "utf8.h"
 
 bool letter_is_safe(int32_t code)
@@ -46,11 +47,6 @@ const char *word_quote(char word[WORD_QUOTED], const char *text)
 			to += snprintf(to, 5, "\\%03o", (unsigned char)text[i]);
 	stpcpy(to, plain ? "" : "'");
 	return word;
-}
-
-static unsigned least(unsigned a, unsigned b)
-{
-	return a < b ? a : b;
 }
 
 bool word_is_flag(const char *text, const char *name)

@@ -1,6 +1,8 @@
 /* See layout.h. */
 #include "mosaic/screen/layout.h"
 
+#include "core/base/number.h"
+
 #define GAP 2         /* columns between picture and figures */
 #define SIDE_LEAST 38 /* columns of figures beside the picture */
 #define SIDE_MOST 46
@@ -50,11 +52,6 @@ static void cells_shrink(struct layout *layout, bool halves, int wide, int high)
 static int below_least(int rows)
 {
 	return rows >= 20 ? 5 : rows >= 12 ? 3 : rows >= 4 ? 1 : 0;
-}
-
-static int least(int a, int b)
-{
-	return a < b ? a : b;
 }
 
 /* The figures stand beside the picture; all of it in the middle of the screen. */

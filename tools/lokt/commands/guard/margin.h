@@ -9,6 +9,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "core/base/number.h"
+
 #define NEVER INT64_MAX
 
 struct deadlines {
@@ -18,12 +20,6 @@ struct deadlines {
 };
 
 #define NO_DEADLINES ((struct deadlines){NEVER, NEVER, NEVER})
-
-/* Returns the earlier of two times. */
-static inline int64_t least(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
 
 /* Both return when to renew, give up and kill, given that the last confirmed renewal was sent at `sent_ms`.
  * ttl_deadlines() is for any hold or lease, and returns NO_DEADLINES if `ttl_ms` is 0. grace_deadlines() is for the lease
