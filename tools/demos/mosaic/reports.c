@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/json.h"
+#include "core/base/number.h"
 #include "mosaic/mosaic.h"
 
 /* The member that a report's number is in. */
@@ -92,5 +93,5 @@ uint64_t reports_percentile(const struct reports *reports, unsigned percent)
 		return 0;
 	memcpy(sorted, reports->waits_us, count * sizeof(sorted[0]));
 	qsort(sorted, count, sizeof(sorted[0]), wait_order);
-	return sorted[(count * percent + 99) / 100 - 1];
+	return sorted[percentile_rank(count, percent) - 1];
 }

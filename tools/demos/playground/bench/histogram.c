@@ -3,6 +3,8 @@
 
 #include <sys/param.h>
 
+#include "core/base/number.h"
+
 static int bucket_of(int64_t us)
 {
 	int first = 0;
@@ -31,9 +33,10 @@ void histogram_add(struct histogram *histogram, int64_t us)
 
 int64_t histogram_percentile(const struct histogram *histogram, int percent)
 {
+	const int64_t rank = (int64_t)percentile_rank(histogram->count, percent);
 	int bucket = 0;
 
-	for (int64_t seen = histogram->buckets[0]; seen * 100 < histogram->count * percent;)
+	for (int64_t seen = histogram->buckets[0]; seen < rank;)
 		seen += histogram->buckets[++bucket];
 	return MIN(bucket_end(bucket), histogram->max_us);
 }

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/number.h"
+
 #define EXACT_BITS 7
 
 /* Returns the lowest value of the bucket of `ms`. */
@@ -81,7 +83,7 @@ void histogram_add_open(struct histogram *histogram, uint64_t ms)
 
 uint64_t histogram_percentile(const struct histogram *histogram, unsigned percent)
 {
-	const uint64_t rank = (histogram->count * percent + 99) / 100;
+	const uint64_t rank = percentile_rank(histogram->count, percent);
 	uint64_t seen = 0;
 
 	for (uint32_t i = 0; i < histogram->used; i++)
