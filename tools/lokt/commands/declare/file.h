@@ -50,7 +50,4 @@ bool lock_is_recast(const cJSON *status, const struct terms *terms);
  * settings that were asked for, and `err` is the errno. */
 int declared_refuse(const struct mount *mount, const struct terms *terms, int err);
 
-/* Formats a duration in the largest unit that keeps it exact, such as "26h". */
-void overdue_spell(char out[32], uint64_t ms);
-
 #endif
