@@ -155,7 +155,7 @@ static void remains_say(int dir, const char *mountpoint, int pid)
 		if (mountpoint_seen(getpid(), device, at)) {
 			message(LOG_ERR,
 				"cannot mount at %s: its daemon is still running, and is mounted at %s; end it with: %s -u %s",
-				mountpoint, at, mountpoint_helper().command,
+				mountpoint, at, fusermount_find().command,
 				word_quote((char[WORD_QUOTED]){0}, at));
 			return;
 		}

@@ -155,7 +155,7 @@ static bool give_up(struct supervisor *supervisor)
 		"%s: the server keeps crashing, and requests get EIO; retrying with the log in %s "
 		"every %d s; restart it with: loktfs --upgrade %s; or unmount it with: %s -uz %s",
 		supervisor->options->mountpoint, supervisor->options->state, RESTARTS_RARELY_S,
-		word, mountpoint_helper().command, word);
+		word, fusermount_find().command, word);
 	notify("STATUS=The server keeps crashing; see the system log");
 	return true;
 }

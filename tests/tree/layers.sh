@@ -5,8 +5,9 @@
 #
 # core/   itself; the C library's string and integer headers; libcrypto for the chain
 # fs/     core/, libfuse, POSIX; only the few files that speak FUSE include its header. Of the log it includes journal.h
-#         and its neighbours, never log/local/. Only fs/net/ uses OpenSSL and libnghttp2
-# tools/  core/base/; otherwise it uses the mount.
+#         and its neighbours, never log/local/. Only fs/net/ uses OpenSSL and libnghttp2.
+#         fs/os/ includes only itself, core/base/ and POSIX, because the tools link it too
+# tools/  core/base/ and fs/os/; otherwise it uses the mount.
 #         Only tools/demos/playground/ uses libcurl, and only its web/ uses libmicrohttpd.
 #         Only tools/lokt/base/json_exact.c calls cJSON's printer, which changes large integers
 # examples/   none of these: they use the mount
@@ -75,10 +76,13 @@ check_includes() {
 			tests:\<fuse*) [[ $file = tests/@(speed|fuzz|sim/server)/* ]] && continue ;; # the benchmark's floor, and below
 			*:\<*) continue ;;
 			core:* | examples:*) own "$tree" "$file" "$name" "$layer" && continue ;;
-			fs:*) [[ $name = core/* ]] || own "$tree" "$file" "$name" fs && continue ;;
+			fs:*)
+				[[ $name = core/base/* ]] || own "$tree" "$file" "$name" fs && continue
+				[[ $name = core/* && $file != fs/os/* ]] && continue
+				;;
 			tools:*)
 				own "$tree" "$file" "$name" tools/lokt || own "$tree" "$file" "$name" tools/demos && continue
-				[[ $name = core/base/* ]] && continue
+				[[ $name = @(core/base|fs/os)/* ]] && continue
 				;;
 			tests:*)
 				[[ $file = tests/@(fuzz|sim/cluster|sim/server)/* && $name = fs/* ]] && continue # the daemon, without a kernel
@@ -98,7 +102,7 @@ rooms='core/view core/restore core/engine.c core/rules core/state core/base
 fs/main.c fs/serve fs/files/locks fs/files/views fs/files/plain fs/files/lost fs/files/common
 fs/supervisor fs/supervisor/comeback,fs/supervisor/upgrade fs/supervisor/start fs/options fs/orphans fs/engine/uplink fs/engine
 fs/cluster fs/cluster/follow fs/cluster/checks fs/cluster/session fs/cluster/requests fs/cluster/upkeep fs/cluster/host
-fs/cluster/machine fs/log fs/log/local fs/carry fs/store fs/net fs/system/proc,fs/system/fuse fs/system
+fs/cluster/machine fs/log fs/log/local fs/carry fs/store fs/net fs/system/proc,fs/system/fuse fs/system fs/os
 tools/lokt/commands
 tools/lokt/commands/cron,tools/lokt/commands/doctor,tools/lokt/commands/guard,tools/lokt/commands/mount,tools/lokt/commands/move,tools/lokt/commands/status,tools/lokt/commands/top,tools/lokt/commands/why
 tools/lokt/commands/declare,tools/lokt/commands/jobs tools/lokt/commands/acquire,tools/lokt/commands/stats tools/lokt/commands/audit
@@ -327,6 +331,10 @@ break_all() {
 	call_upward tools/lokt/commands/why/why.c tools/lokt/commands/top/top.c lokt
 	call_upward tools/lokt/base/system.c tools/demos/playground/nodes/node.c tools/demos/playground/lokt-playground
 	upward fs/system/a.c fs/system/proc/a.h
+	upward fs/os/a.c fs/system/a.h
+	breach fs/os/b.c '#include "core/state/a.h"'
+	breach core/base/b.c '#include "fs/os/a.h"'
+	breach tools/lokt/base/b.c '#include "fs/system/a.h"'
 	upward fs/supervisor/comeback/a.c fs/supervisor/upgrade/a.h
 	upward tools/lokt/explain/a.c tools/lokt/explain/why/a.h explain/why/a.h
 	upward fs/cluster/upkeep/a.c fs/cluster/session/a.h

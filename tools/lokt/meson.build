@@ -1,5 +1,5 @@
 # The lokt command. The playground links base/ too. ../demos/ and ../packaging/image/ add `lokt demo`.
-base_sources = files(
+base_sources = os_sources + files(
   'base/args.c', 'base/demo_dir.c', 'base/duration.c', 'base/follow.c', 'base/help.c', 'base/interrupter.c', 'base/json.c',
   'base/json_exact.c', 'base/library.c', 'base/lines.c', 'base/moment.c', 'base/output.c', 'base/placeholders.c',
   'base/processes.c', 'base/prose.c',

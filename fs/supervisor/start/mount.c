@@ -33,7 +33,7 @@ static bool is_immutable(const char *path)
 /* Returns what to do if fusermount3 may not mount. A copy that a user has installed must not be made setuid. */
 static const char *helper_advise(void)
 {
-	const struct fusermount helper = mountpoint_helper();
+	const struct fusermount helper = fusermount_find();
 
 	if (helper.power == FUSERMOUNT_RUNS && !helper.packaged)
 		return ADVICE_PACKAGE;

@@ -12,7 +12,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#include "core/base/linux.h"
+#include "fs/os/mtab.h"
 #include "output.h"
 #include "system.h"
 
@@ -24,20 +24,7 @@ struct foothold {
 
 static bool device_is_lokt(dev_t number)
 {
-	FILE *table = fopen("/proc/self/mountinfo", "re");
-	struct mount_line mount;
-	char device[sizeof(mount.device)], *line = NULL;
-	size_t room = 0;
-	bool found = false;
-
-	snprintf(device, sizeof(device), "%u:%u", major(number), minor(number));
-	while (table && !found && getline(&line, &room, table) > 0)
-		found = mount_line_parse(line, &mount) && strcmp(mount.device, device) == 0 &&
-			strcmp(mount.type, MOUNT_TYPE) == 0;
-	free(line);
-	if (table)
-		fclose(table);
-	return found;
+	return mtab_find_lokt(major(number), minor(number), &(struct mount_line){0});
 }
 
 static struct foothold foothold_find(const char *dir)

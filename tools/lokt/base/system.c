@@ -199,20 +199,6 @@ bool point_mounted(const char *path)
 	return st.stx_attributes & STATX_ATTR_MOUNT_ROOT;
 }
 
-static enum fusermount_power fusermount_examine(const char *path)
-{
-	struct stat st;
-
-	if (access(path, X_OK) != 0 || stat(path, &st) != 0)
-		return FUSERMOUNT_ABSENT;
-	return st.st_uid == 0 && (st.st_mode & S_ISUID) ? FUSERMOUNT_SETUID_ROOT : FUSERMOUNT_RUNS;
-}
-
-struct fusermount fusermount_find(void)
-{
-	return fusermount_choose(getenv("PATH"), fusermount_examine);
-}
-
 void mount_detach(const char *path)
 {
 	pid_t child;

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "core/base/fusermount.h"
+#include "fs/os/mtab.h"
 #include "duration.h"
 
 /* Sleeps for `ms` milliseconds. A signal handler ends the sleep early. */
@@ -59,9 +59,6 @@ bool group_await(pid_t group, int64_t end_ms);
 
 /* Returns true if `path` is a mount point. It does not block, even if the mount's daemon hangs. */
 bool point_mounted(const char *path);
-
-/* Returns the fusermount3 to run, and to name in advice. */
-struct fusermount fusermount_find(void);
 
 /* Unmounts `path` lazily, as `umount -l` does. */
 void mount_detach(const char *path);

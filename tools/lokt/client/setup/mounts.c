@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "client/proc/process.h"
+#include "fs/os/mtab.h"
 #include "setup.h"
 
 #define FUSE_MAGIC 0x65735546 /* of statfs(2); older kernel headers lack it */
@@ -22,35 +23,6 @@ static bool is_part(const struct mount_line *mounted)
 {
 	return strcmp(mounted->type, MOUNT_TYPE) == 0 && strcmp(mounted->root, "/") != 0;
 }
-
-struct mount_walk {
-	FILE *table; /* NULL if it cannot be opened */
-	char *line;  /* the text of `at` */
-	size_t room;
-	struct mount_line at;
-};
-
-/* Reads the next mount. Returns false at the end. */
-static bool walk_next(struct mount_walk *walk)
-{
-	while (walk->table && getline(&walk->line, &walk->room, walk->table) > 0)
-		if (mount_line_parse(walk->line, &walk->at))
-			return true;
-	return false;
-}
-
-static void walk_end(struct mount_walk *walk)
-{
-	free(walk->line);
-	if (walk->table)
-		fclose(walk->table);
-}
-
-/* Runs its body with `walk.at` set to each mount, in the order of /proc/self/mountinfo. The body may return. */
-#define mounts_each(walk)                                                                          \
-	for (struct mount_walk walk __attribute__((                                                \
-		     cleanup(walk_end))) = {.table = fopen("/proc/self/mountinfo", "re")};         \
-		walk_next(&walk);)
 
 bool mounts_is_within(const char *path, const char *point)
 {
