@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "descriptors.h"
+#include "fs/os/procfs.h"
 #include "inspect.h"
 
 bool proc_is_ours(void)
@@ -66,16 +67,15 @@ static void reading_do(void *data, struct text *more)
 	char path[96];
 
 	(void)more;
-	snprintf(path, sizeof(path), "/proc/%d/%s", reading->pid, reading->name);
-	const int fd = reading->is_link ? -1 : open(path, O_RDONLY | O_CLOEXEC);
-
-	if (reading->is_link)
+	if (reading->is_link) {
+		snprintf(path, sizeof(path), "/proc/%d/%s", reading->pid, reading->name);
+		errno = ENODATA;
 		reading->len = readlink(path, reading->text, PROC_TEXT_MAX);
-	else
-		reading->len = fd < 0 ? -1 : read(fd, reading->text, PROC_TEXT_MAX);
-	reading->error = reading->len < 0 ? errno : ENODATA;
-	if (fd >= 0)
-		close(fd);
+	} else {
+		reading->len = (ssize_t)procfs_read(
+			reading->pid, reading->name, reading->text, PROC_TEXT_MAX);
+	}
+	reading->error = errno;
 }
 
 static bool reading_run(int32_t pid, const char *name, bool is_link, char *text, size_t room)
@@ -97,9 +97,9 @@ static bool reading_run(int32_t pid, const char *name, bool is_link, char *text,
 	return reading.len > 0;
 }
 
-bool proc_read(int32_t pid, const char *name, char *text, size_t room)
+size_t proc_read(int64_t pid, const char *name, char *text, size_t room)
 {
-	return reading_run(pid, name, false, text, room);
+	return reading_run((int32_t)pid, name, false, text, room) ? strlen(text) : 0;
 }
 
 bool proc_read_link(int32_t pid, const char *name, char *text, size_t room)
@@ -109,12 +109,7 @@ bool proc_read_link(int32_t pid, const char *name, char *text, size_t room)
 
 bool stat_read(int32_t pid, struct stat_line *stat)
 {
-	char text[1024], name[32] = "stat";
-
-	if (pid == getpid()) /* qemu-user makes up our own file, with another start time */
-		snprintf(name, sizeof(name), "task/%d/stat", pid);
-	if (!proc_read(pid, name, text, sizeof(text)) ||
-		!stat_line_parse(text, sysconf(_SC_CLK_TCK), stat))
+	if (!procfs_stat(pid, stat, proc_read))
 		return false;
 	if (stat->start_ns > INT64_MAX) /* before the clock of our time namespace began */
 		stat->start_ns = 0;

@@ -12,60 +12,36 @@
 
 #include "children.h"
 #include "holder.h"
-#include "core/base/linux.h"
 #include "core/base/word.h"
+#include "fs/os/procfs.h"
 #include "base/json.h"
 #include "base/output.h"
 #include "base/processes.h"
-
-/* Reads as much of a file of a process as fits into a terminated string. Returns its length. */
-static size_t proc_read(int64_t pid, const char *file, char *text, size_t room)
-{
-	char path[96];
-	FILE *stream;
-	size_t len;
-
-	snprintf(path, sizeof(path), "/proc/%" PRId64 "/%s", pid, file);
-	stream = fopen(path, "re");
-	len = stream ? fread(text, 1, room - 1, stream) : 0;
-	if (stream)
-		fclose(stream);
-	text[len] = '\0';
-	return len;
-}
-
-static bool stat_read(int64_t pid, struct stat_line *stat)
-{
-	char text[1024];
-
-	return proc_read(pid, "stat", text, sizeof(text)) &&
-		stat_line_parse(text, sysconf(_SC_CLK_TCK), stat);
-}
 
 char process_state(int64_t pid)
 {
 	struct stat_line stat;
 
-	return stat_read(pid, &stat) ? stat.state : '\0';
+	return procfs_stat(pid, &stat, procfs_read) ? stat.state : '\0';
 }
 
 int64_t process_parent(int64_t pid)
 {
 	struct stat_line stat;
 
-	return stat_read(pid, &stat) ? stat.parent : 0;
+	return procfs_stat(pid, &stat, procfs_read) ? stat.parent : 0;
 }
 
 int64_t process_start_ns(int64_t pid)
 {
 	struct stat_line stat;
 
-	return stat_read(pid, &stat) ? (int64_t)stat.start_ns : 0;
+	return procfs_stat(pid, &stat, procfs_read) ? (int64_t)stat.start_ns : 0;
 }
 
 void process_command(int64_t pid, char out[PROCESS_COMMAND])
 {
-	size_t len = proc_read(pid, "cmdline", out, PROCESS_COMMAND);
+	size_t len = procfs_read(pid, "cmdline", out, PROCESS_COMMAND);
 
 	while (len > 0 && out[len - 1] == '\0')
 		len--;
@@ -146,7 +122,7 @@ bool process_has_variable(int64_t pid, const char *variable)
 bool guard_has_argument(int64_t pid, const char *word)
 {
 	char line[1024];
-	const size_t len = proc_read(pid, "cmdline", line, sizeof(line));
+	const size_t len = procfs_read(pid, "cmdline", line, sizeof(line));
 
 	for (size_t at = 0; at < len && strcmp(line + at, "--") != 0;) {
 		const size_t part = strcspn(line + at, "+=");
@@ -161,7 +137,7 @@ bool guard_has_argument(int64_t pid, const char *word)
 bool guard_only_warns(int64_t pid)
 {
 	char line[4096];
-	const size_t len = proc_read(pid, "cmdline", line, sizeof(line));
+	const size_t len = procfs_read(pid, "cmdline", line, sizeof(line));
 	bool warns = false;
 
 	for (size_t at = 0; at < len && strcmp(line + at, "--") != 0; at += strlen(line + at) + 1) {
@@ -215,7 +191,7 @@ bool process_is_named(int64_t pid, const char *name)
 {
 	char line[PROCESS_NAME];
 
-	return proc_read(pid, "comm", line, sizeof(line)) &&
+	return procfs_read(pid, "comm", line, sizeof(line)) &&
 		strcmp(strsep(&(char *){line}, "\n"), name) == 0;
 }
 
@@ -241,7 +217,7 @@ static void name_of_child(int64_t pid, char out[PROCESS_NAME])
 
 	if (process_is_named(child, PROCESS_WARDEN))
 		child = warden_command(child);
-	if (!proc_read(child, "comm", name, sizeof(name)))
+	if (!procfs_read(child, "comm", name, sizeof(name)))
 		return;
 	name[strcspn(name, "\n")] = '\0';
 	snprintf(out, PROCESS_NAME, "lokt, running %.32s", name);
@@ -252,9 +228,9 @@ bool process_name(const cJSON *holder, char out[PROCESS_NAME])
 	int64_t pid = json_int(holder, "pid", 0);
 	struct stat_line stat;
 
-	if (pid <= 0 || host_is_remote(holder) || !stat_read(pid, &stat) ||
+	if (pid <= 0 || host_is_remote(holder) || !procfs_stat(pid, &stat, procfs_read) ||
 		(int64_t)stat.start_ns != json_int(holder, "pid_start_ns", 0) ||
-		!proc_read(pid, "comm", out, PROCESS_NAME))
+		!procfs_read(pid, "comm", out, PROCESS_NAME))
 		return false;
 	out[strcspn(out, "\n")] = '\0';
 	name_of_child(pid, out);
