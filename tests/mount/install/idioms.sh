@@ -294,7 +294,7 @@ done
 
 same "the idioms of each file" "$(
 	cat <<-'END'
-		5 README.md
+		6 README.md
 		1 examples/agents.sh
 		1 examples/cluster.sh
 		1 examples/cron.sh
@@ -309,7 +309,7 @@ same "the idioms of each file" "$(
 		20 tools/docs/lokt.5.md
 	END
 )" "$(printf '%s\n' "${origins[@]}" | sort | uniq -c | sed 's/^ *//')"
-same "those that take something, and those with files alone" "83 30" "${#takers[@]} $alone"
+same "those that take something, and those with files alone" "84 30" "${#takers[@]} $alone"
 
 # ---- refusals, and the end of the mount ----
 

@@ -4,7 +4,8 @@
 # Each transcript's output must appear, and no command may fail unless its transcript shows a refusal.
 #
 # The reader's sudo has a stand-in, cc is this machine's compiler, and etcd is there as the playground would install it. No other
-# program is supplied. debian.sh runs the quickstart and the tests, and first-day.sh has a real systemd.
+# program is supplied. debian.sh runs the quickstart and the tests, first-day.sh has a real systemd, and root-install.sh runs
+# root's install.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
@@ -18,6 +19,12 @@ git -C "$lib_tree" ls-files -z | tar -C "$lib_tree" --null -T - -c | tar -C "$tr
 trap 'terminal_end; as_user "${home-}/.local/bin/lokt" demo playground stop --dir "$tree/.lokt/demo/playground" 2>/dev/null
 	umount -l /mnt/lokt "$T/cache" 2>/dev/null' EXIT
 mkdir blocks cache
+printf '#!/bin/sh\necho worked\n' | install /dev/stdin "$tree/job.sh"
+printf '#!/bin/sh\nlokt exists deploy && echo built\n' | install /dev/stdin "$tree/build.sh"
+ops=61100
+{ grep -v '^ops:' /etc/group && echo "ops:x:$ops:"; } | install -m 644 /dev/stdin group
+check "the team's group" mount --bind group /etc/group
+[ ! -e /etc/fstab ] || mount --bind /dev/null /etc/fstab
 awk '/^```/ { file = file ? "" : sprintf("blocks/%02d.%s", ++count, substr($0, 4)); next } file { print >file }' "$readme"
 [ ! -d "$UNPACKED" ] || check "the cache, where the user can reach it" mount --bind -o ro "$UNPACKED/.." cache
 
@@ -75,6 +82,33 @@ cron_line() {
 		$'backup …failed\n…| …/srv/backup.sh'
 }
 
+# colleague WHO LINE: another user runs the line, with root's install. The output is in $T/said.
+colleague() {
+	as "$1" env -i -C / PATH=/run/bin:/usr/bin:/bin bash -c "$2" >said 2>&1
+}
+
+# team_follow TEXT: changes to the team's mount, lets colleagues try it, and returns to the private one. A copy of the reader's
+# programs stands in for root's install, which would build them again.
+team_follow() {
+	local freeze member=$bob:$bob:$ops
+	freeze=$(sed -n 's,^\$ \(echo .*/freezes/.*\),\1,p' "$readme")
+	works wait
+	check "root's state" mount -t tmpfs -o mode=755 none /var/lib
+	works "${1/sudo tools\/install/sudo cp ~/.local/bin/lokt ~/.local/bin/loktfs /run/bin}" 'Lokt now serves all users at /mnt/lokt'
+	check "any user takes a lock" colleague "$carol" 'lokt guard db -- true'
+	refute "a user outside the group freezes" colleague "$carol" "$freeze"
+	check "a member freezes" colleague "$member" "$freeze"
+	enter 'lokt guard db -- true' $'lokt: db is frozen by …repairs\nFAILED 2'
+	enter 'lokt guard db -E 75 -- true' 'FAILED 75'
+	enter "lokt guard other -E 75 -c 'exit 2'" 'FAILED 2'
+	works 'lokt lock other 1h'
+	check "a member releases by force" colleague "$member" 'lokt unlock other --force'
+	works 'sudo lokt unmount /mnt/lokt && sudo rmdir /mnt/lokt'
+	check "root's state is gone" umount -l /var/lib
+	rm /run/bin/lokt{,fs}
+	works "$(tail -n 2 "$installing")"
+}
+
 # follow FILE: pastes one block. The mosaic is smaller, so that it ends soon.
 follow() {
 	local text
@@ -85,6 +119,8 @@ follow() {
 	console:*) transcript "$text" ;;
 	*--boot*) enter "$text" '…@reboot' ;;
 	*playground*) works "$text" && works "(cd / && PATH=/none $(sed -n 's/.*Stop with: //p' said))" ;;
+	*admins=*) team_follow "$text" ;;
+	*build.sh*) works "$text" $'built\nworked' ;;
 	*tools/install*)
 		lokt_start
 		works "$text" "    sudo '$home/.local/bin/loktfs' --upgrade $M"
@@ -105,7 +141,6 @@ quoted() {
 # tasks_follow: pastes each line of the table of common tasks. The one for make goes into a Makefile.
 tasks_follow() {
 	local task count=0
-	printf '#!/bin/sh\necho worked\n' | install /dev/stdin "$tree/job.sh"
 	works "CUSTOMER='acme/eu:42'"
 	while IFS= read -r task; do
 		case $task in
@@ -135,7 +170,7 @@ for shell in 'bash --norc' 'zsh -f'; do
 	for block in blocks/*; do
 		[ "$block" = "$installing" ] || follow "$block"
 	done
-	same "the pasted blocks" 13 $pasted
+	same "the pasted blocks" 15 $pasted
 	tasks_follow
 	check "the mosaic has used the mount" as_user grep -q '"name":"mosaic"' /mnt/lokt/audit.jsonl
 	works wait
