@@ -53,7 +53,7 @@ two=$!
 all=$!
 wait_until 5 test -s "$T/all" || fail "--tail with --since does not begin with what was"
 for pid in $tail $two; do
-	wait_until 5 reads_at_end $pid || fail "--tail does not go to the end"
+	wait_until 5 reads_at_end "$pid" || fail "--tail does not go to the end"
 done
 "$LOKT" unfreeze one
 check "a hold" "$LOKT" guard two -- true
@@ -77,7 +77,7 @@ cp "$M/audit.jsonl" "$T/log"
 check "a copy" "$LOKT" audit verify "$T/log"
 check "from standard input, without a mount" env LOKT_MOUNT=/nowhere "$LOKT" audit verify - <"$T/log"
 code 1 audit verify - < <(yes ' ')
-told "blank lines"
+told "line 1: it does not end with its hash"
 sed 1,4d "$T/log" >"$T/end"
 check "the end of it" grep -q 'what came before is not kept' <("$LOKT" audit verify "$T/end")
 
@@ -97,7 +97,7 @@ broken "a line twice" 5 "does not follow" 4p
 broken "two lines swapped" 4 "does not follow" '4{h;d;};5G'
 broken "no line of a log" 2 "does not end with its hash" '2s/.*/{}/'
 broken "no JSON" 1 "does not end with its hash" '1i hello'
-broken "blank lines count" 7 "was changed" '4s/"one"/"two"/;G'
+broken "a blank line" 5 "does not end with its hash" 4G
 broken "an added member" 2 "was changed" '2s/^{/{"a":1,/'
 
 # saved WORDS COMMAND…: the answer to a log that was saved through this filter.
@@ -108,13 +108,13 @@ saved() {
 intact="^intact: $(wc -l <"$T/log") lines"
 saved "$intact" sed 's/$/\r/'
 saved "$intact" sed '1s/^/\xef\xbb\xbf/'
-saved "$intact" sed G
 saved "$intact" head -c -1
-saved "UTF-16" iconv -t UTF-16
-saved "compressed" gzip
-saved "CR alone" tr '\n' '\r'
-saved "reformatted" jq .
-saved "reordered" jq -cS .
+changed="line 1: it does not end with its hash; verify an unchanged, uncompressed copy"
+saved "$changed" iconv -t UTF-16
+saved "$changed" gzip
+saved "line 1: it was changed" tr '\n' '\r'
+saved "$changed" jq .
+saved "$changed" jq -cS .
 printf '{"seq"' | cat "$T/log" - >"$T/broken"
 "$LOKT" audit verify "$T/broken" >"$T/out" 2>&1
 same "half a line at the end" 1 $?

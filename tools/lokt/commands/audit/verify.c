@@ -20,8 +20,6 @@
 #include "client/log/seal.h"
 #include "core/base/text.h"
 
-#define BLANKS_MAX 100000 /* blank lines in a row, so that an endless stream of them ends */
-
 /* A log while it is read. */
 struct verify {
 	const struct mount *mount;
@@ -33,12 +31,11 @@ struct verify {
 	uint64_t tail;          /* the last `seq` that the mount reported before the log was read */
 	char tail_h[SEAL_ROOM]; /* the hash of that line */
 	bool tail_seen;
-	uint64_t read;    /* lines of the file before the present one, blank ones too */
-	uint64_t blanks;  /* how many of those, at their end, are blank */
+	uint64_t line;    /* the number of the present line, from 1 */
 	bool cluster;     /* the log is a host's copy, which may begin anywhere and have gaps */
 	int64_t restores; /* of etcd, less those that were seen in the log */
 	uint64_t gaps, missing; /* how many gaps, and the lines in them */
-	char wrong[256];        /* what is wrong with the line after `read`; "" if nothing is */
+	char wrong[256];        /* what is wrong with that line; "" if nothing is */
 	bool whole;             /* not with that line, but with all of it */
 };
 
@@ -111,13 +108,14 @@ static bool line_check(struct verify *verify, const char *line, size_t len)
 	bool sound = seal_check(line, len, prev, h);
 
 	if (!*h)
-		return verify_wrong(verify, "%s", saved_fault(line, len));
+		return verify_wrong(verify, "it does not end with its hash%s",
+			verify->file ? "; verify an unchanged, uncompressed copy of audit.jsonl"
+				     : "");
 	if (strcmp(prev, SEAL_FIRST) != 0 &&
 		(strlen(prev) != SEAL_ROOM - 1 || strspn(prev, hex) != SEAL_ROOM - 1))
 		return verify_wrong(verify, "it does not name the hash of the line before");
 	if (!sound)
-		return verify_wrong(
-			verify, "it was changed: its hash does not match%s", saved_hint(line));
+		return verify_wrong(verify, "it was changed: its hash does not match");
 	json_u64(line, "seq", &seq);
 	const bool broken = verify->lines && strcmp(prev, verify->h) != 0;
 
@@ -160,20 +158,14 @@ static bool head_check(struct verify *verify, const char *line)
 	return true;
 }
 
-/* Checks the next line. In a saved file it ignores what editors add around the lines. */
+/* Checks the next line. In a saved file it ignores a final CR and a byte-order mark. */
 static bool line_take(struct verify *verify, char *line, size_t len)
 {
 	if (verify->file)
 		line = saved_trim(line, &len);
-	verify->blanks = len == 0 ? verify->blanks + 1 : 0;
-	if (verify->blanks > BLANKS_MAX)
-		return verify_wrong(verify,
-			"it follows %d blank lines; verify an unchanged copy of audit.jsonl",
-			BLANKS_MAX);
-	if ((len > 0 || !verify->file) &&
-		(!line_check(verify, line, len) || !head_check(verify, line)))
+	if (!line_check(verify, line, len) || !head_check(verify, line))
 		return false;
-	verify->read++;
+	verify->line++;
 	return true;
 }
 
@@ -262,7 +254,7 @@ static void verdict_print_json(const struct verify *verify)
 
 	if (*verify->wrong) {
 		text_put(&text, "{\"intact\":false");
-		text_key_u64(&text, "line", verify->read + 1);
+		text_key_u64(&text, "line", verify->line);
 		text_key_string(&text, "reason", verify->wrong);
 	} else {
 		text_put(&text, "{\"intact\":true");
@@ -286,7 +278,7 @@ static void verify_print(const struct verify *verify)
 	if (verify->whole)
 		say("%s: %s", verify->what, verify->wrong);
 	else if (*verify->wrong)
-		say("%s: line %" PRIu64 ": %s", verify->what, verify->read + 1, verify->wrong);
+		say("%s: line %" PRIu64 ": %s", verify->what, verify->line, verify->wrong);
 	else if (!verify->json && verify->first)
 		printf("intact%s: %" PRIu64 " lines, seq %" PRIu64 " to %" PRIu64 "%s\n",
 			verify->gaps ? " between the gaps" : "", verify->lines, verify->first,
@@ -301,6 +293,7 @@ int verify_log(const struct mount *mount, const char *file, bool json)
 	int fd, err;
 
 	verify.json = json;
+	verify.line = 1;
 	if (verify_open(&verify, &fd) != 0)
 		return CODE_ERROR;
 	err = lines_check(&verify, fd);
