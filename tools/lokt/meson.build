@@ -26,7 +26,7 @@ lokt_sources = files(
   'commands/cron/cron_paths.c', 'commands/cron/cron_schedule.c', 'commands/cron/cron_undo.c', 'commands/cron/crontab.c',
   'commands/cron/expression.c', 'commands/cron/guarded_command.c', 'commands/cron/job_name.c', 'commands/cron/named_scripts.c',
   'commands/cron/skip_reason.c', 'commands/cron/watch_review.c',
-  'commands/declare/declare.c', 'commands/declare/file.c', 'commands/declare/list.c', 'commands/declare/lost_access.c',
+  'commands/declare/declare.c', 'commands/declare/file.c', 'commands/declare/list.c',
   'commands/declare/resize.c', 'commands/declare/slots.c',
   'commands/doctor/daemon.c', 'commands/doctor/doctor.c', 'commands/doctor/etcd.c', 'commands/doctor/hidden.c',
   'commands/doctor/limits.c', 'commands/doctor/log.c', 'commands/doctor/machine.c', 'commands/doctor/mounted.c',

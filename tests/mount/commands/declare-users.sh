@@ -22,28 +22,24 @@ told "say who may take it"
 code_as "$ada" 4 declare prod-db --user "$ada"
 told "use sudo, or ask an admin"
 
-# ---- the users who lose the right, and the commands that end what they have ----
-code_as "$ada" 0 guard prod-db -- true
-as "$dave" sh -c ": >$L/prod-db"
+# ---- users who lose the right keep what they have ----
 code_as "$bob" 0 lock prod-web 1h --owner ci-41
 code_as "$bob" 0 freeze prod-web 1h
 code_as "$bob" 0 guard prod-cron --every 1h -- true
-code_as "$bob" 0 lock other 1h
 hold_as "$carol" holder prod-cache
 code 0 declare 'prod-*' --user "$ada" --group $web
-same "the losers" "prod-cache $carol prod-cron $bob prod-db $dave prod-web $bob" \
-	"$(sed -nE 's/^lokt: (.*): its recent user ([0-9]+) may no longer.*/\1 \2/p' said | sort | xargs)"
-same "what they have" "cooldown freeze hold lease" "$(sed -nE 's/.* still has a ([a-z]+);.*/\1/p' said | sort | xargs)"
-check "the commands" sh -ec "$(sed -n 's/.*to end it: //p' said)"
-same "what is left" '[["other"],[]]' "$(jq -c '[[.locks[].name], .freezes]' "$M/status.json")"
+same "the hold" "$carol" "$(status prod-cache .holder.uid)"
+same "the lease" "$bob" "$(status prod-web .holder.uid)"
+same "the cooldown" "$bob" "$(status prod-cron .cooldown.uid)"
+check "the freeze" test -e "$M/freezes/prod-web"
 die KILL "$holder"
-code 0 declare 'prod-*' --group $web
-refute "a repetition shuts nobody out" grep loses said
+code_as "$bob" 4 guard prod-db -- true
 
 # A prefix takes over from a name.
-code 0 declare prod-web --everyone
-code 0 declare prod-web --remove
-told "prod-web: its recent user $bob may no longer take it"
+code 0 declare prod-db --everyone
+code_as "$bob" 0 guard prod-db -- true
+code 0 declare prod-db --remove
+code_as "$bob" 4 guard prod-db -- true
 
 # ---- the owner, and a member of the group ----
 code_as "$ada:$ada:61101" 0 declare 'prod-*' --group 61101 --description ours

@@ -52,12 +52,3 @@ check "another watch" as "$dave" lokt guard backup --overdue-after 1h -- true
 advises "$member" backup ack\  "lokt jobs --ack backup --user $carol"
 advises "$admin" backup forget ""
 advises "$carol" backup forget "lokt jobs --forget backup"
-
-# ---- two users have the same label ----
-code 0 declare gpu --everyone --slots 4
-check "a member's lease" as "$member" lokt lock gpu 1h --owner train -q
-check "a guest's lease" as "$carol" lokt lock gpu 1h --owner train -q
-code 0 declare gpu --group $web
-told "$carol still has a lease"
-check "the advice" sh -ec "$(sed -n "s/.*$carol still has a lease; to end it: //p" said)"
-same "who keeps a lease" "$bob" "$(status gpu '.holders[].uid')"

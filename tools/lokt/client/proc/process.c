@@ -240,36 +240,6 @@ bool process_name(const cJSON *holder, char out[PROCESS_NAME])
 	return *out != '\0';
 }
 
-/* Returns true if the line of proc_pid_status(5) that begins with `key` has this number. */
-static bool status_has(const char *text, const char *key, int64_t number)
-{
-	const char *at = strstr(text, key);
-
-	for (at = at ? at + strlen(key) : "";;) {
-		char *end;
-
-		at += strspn(at, " \t");
-		if (*at < '0' || *at > '9')
-			return false;
-		if (strtoll(at, &end, 10) == number)
-			return true;
-		at = end;
-	}
-}
-
-bool process_in_group(int64_t pid, int64_t gid)
-{
-	char path[64];
-
-	snprintf(path, sizeof(path), "/proc/%" PRId64 "/status", pid);
-	char *text = json_slurp(path);
-	const bool member =
-		text && (status_has(text, "\nGid:", gid) || status_has(text, "\nGroups:", gid));
-
-	free(text);
-	return member;
-}
-
 /* Returns the last number in the line of proc_pid_status(5) that begins with `key`, or 0. */
 static int64_t status_number(int64_t pid, const char *key)
 {

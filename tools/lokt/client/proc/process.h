@@ -44,9 +44,6 @@ bool guard_has_argument(int64_t pid, const char *word);
 /* Returns true if a process was started with this NAME=VALUE in its environment. */
 bool process_has_variable(int64_t pid, const char *variable);
 
-/* Returns true if a process has this group, as its own or as a supplementary one. */
-bool process_in_group(int64_t pid, int64_t gid);
-
 /* Returns true if the last --on-lost on the command line of a guard or its warden is `warn`. */
 bool guard_only_warns(int64_t pid);
 

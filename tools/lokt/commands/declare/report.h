@@ -13,12 +13,6 @@ struct terms;
 /* Prints the declaration of `pattern`, a name or a prefix. If `pattern` is NULL, prints all declarations. */
 void declared_print(const struct mount *mount, const cJSON *jobs, const char *pattern, bool json);
 
-/* Reports the side effects of a changed declaration. It prints the users who recently used a lock and may no longer take
- * it, with what they still hold. It also prints the names that an existing freeze no longer covers. `before` and `after`
- * are jobs.json, or its excerpt for `pattern`, before and after the change of that declaration. */
-void lost_access_say(
-	const struct mount *mount, const char *pattern, const cJSON *before, const cJSON *after);
-
 /* Says whether the changed declaration `name` has made or unmade a pool with named slots, or added or retired a slot. */
 void slots_say(
 	const struct mount *mount, const char *name, const cJSON *before, const cJSON *after);
