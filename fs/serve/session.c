@@ -19,7 +19,6 @@
 #include "loading.h"
 #include "ops.h"
 #include "releases.h"
-#include "shape.h"
 #include "unnamed.h"
 
 void session_init(void *userdata, struct fuse_conn_info *conn)
@@ -148,7 +147,6 @@ static void request_handle(struct daemon *daemon, void *data, size_t len)
 {
 	struct wire wire;
 
-	shape_check(data, len);
 	wire_read(data, len, &wire);
 	intake_note(daemon, &wire, data, len);
 	release_apply(daemon, wire.kind == WIRE_OPEN ? wire.tid : 0);

@@ -10,6 +10,7 @@
 
 #include "fs/system/fuse/fuse.h"
 #include "fs/serve/session.h"
+#include "form.h"
 #include "fuzz.h"
 
 #define RESENT (1ULL << 63)
@@ -288,6 +289,8 @@ size_t __wrap_session_read(struct daemon *daemon)
 	if (turn != TURN_REQUEST)
 		return 0;
 	len = __real_session_read(daemon);
+	if (len > 0)
+		form_check(session_buffer(daemon), len);
 	if (--kernel->queued == 0)
 		CHECK(write(kernel->far, "", 1) == 1);
 	return len;

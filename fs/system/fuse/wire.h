@@ -11,9 +11,8 @@
 /* The minor version of the protocol that the server speaks: that of Linux 5.2. Later features have flags. */
 #define WIRE_MINOR 31
 
-/* FUSE_INIT_EXT of Linux 5.17: an INIT has a second word of flags, flags2, and a body of WIRE_INIT_EXT_SIZE bytes. */
+/* FUSE_INIT_EXT of Linux 5.17: an INIT has a second word of flags, flags2. */
 #define WIRE_INIT_EXT (1U << 30)
-#define WIRE_INIT_EXT_SIZE 64
 
 /* A number that the kernel gives to no request. It discards a reply to that number, with ENOENT. */
 #define WIRE_NOBODY (1ULL << 62)

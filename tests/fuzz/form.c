@@ -1,5 +1,5 @@
-/* See shape.h. */
-#include "shape.h"
+/* See form.h. */
+#include "form.h"
 
 #include <linux/fuse.h>
 #include <stdbool.h>
@@ -9,8 +9,9 @@
 #include "fs/system/fuse/wire.h"
 
 #define UNKNOWN UINT32_MAX /* an opcode that there is not */
+#define INIT_EXT_SIZE 64   /* the bytes in the body of an INIT with WIRE_INIT_EXT */
 
-/* What follows the header, of the requests that libfuse or we look into. */
+/* What follows the header, of the requests that libfuse or the daemon looks into. */
 static const struct form {
 	uint16_t body; /* bytes */
 	uint16_t names;
@@ -86,12 +87,12 @@ static bool lengths_ok(uint32_t opcode, const void *body, size_t left)
 			left / sizeof(struct fuse_forget_one);
 	case FUSE_INIT:
 		return !(((const struct fuse_init_in *)body)->flags & WIRE_INIT_EXT) ||
-			left + forms[FUSE_INIT].body >= WIRE_INIT_EXT_SIZE;
+			left + forms[FUSE_INIT].body >= INIT_EXT_SIZE;
 	default: return true;
 	}
 }
 
-void shape_check(void *message, size_t size)
+void form_check(void *message, size_t size)
 {
 	struct fuse_in_header *header = message;
 	const char *body = (const char *)message + sizeof(*header);
