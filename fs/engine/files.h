@@ -80,14 +80,4 @@ void files_sweep(struct host *host);
  * `unique` is the FUSE id of the request that made them, or 0. */
 void files_note(struct host *host, struct carry *carry, const struct node *node, uint64_t unique);
 
-/* Returns a file number that is higher than that of any file in the engines of `host` and `other`. */
-uint64_t files_above(const struct host *host, const struct host *other);
-
-/* files_join() adds the files of `other` to `host`, unless their names are taken. It adds `raise` to their numbers, and
- * returns OK or ERR_NO_MEMORY. This struct counts the names that were added (`taken`) and those left out (`left`). */
-struct files_joined {
-	unsigned taken, left;
-};
-int files_join(struct host *host, struct host *other, uint64_t raise, struct files_joined *joined);
-
 #endif

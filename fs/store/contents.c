@@ -268,9 +268,9 @@ static int file_copy(int from, const char *name, int to, const char *copy)
 	return err;
 }
 
-/* Copies each file in the folder `from` into the folder `to`, as NODE.SINCE, where NODE is the file's number plus
- * `raise`. Skips earlier copies. Returns 0 or an errno. */
-static int folder_copy(int from, int to, uint64_t raise, uint64_t since)
+/* Copies each file in the folder `from` into the folder `to`, as NODE.SINCE, where NODE is the file's number. Skips
+ * earlier copies. Returns 0 or an errno. */
+static int folder_copy(int from, int to, uint64_t since)
 {
 	DIR *list = folder_list(from);
 	const struct dirent *entry;
@@ -281,7 +281,7 @@ static int folder_copy(int from, int to, uint64_t raise, uint64_t since)
 	while (list && err == 0 && (entry = readdir(list))) {
 		if (!name_read(entry->d_name, &node, &copied) || copied)
 			continue;
-		snprintf(copy, sizeof(copy), "%" PRIu64 ".%" PRIu64, node + raise, since);
+		snprintf(copy, sizeof(copy), "%" PRIu64 ".%" PRIu64, node, since);
 		err = file_copy(from, entry->d_name, to, copy);
 	}
 	if (list)
@@ -298,7 +298,7 @@ int contents_move(struct contents *contents, int state, uint64_t since)
 	if (contents->dir >= 0 && !folder_open(&there, state, true))
 		err = errno;
 	if (err == 0 && contents->dir >= 0 && !file_same(contents->dir, there.dir))
-		err = folder_copy(contents->dir, there.dir, 0, since);
+		err = folder_copy(contents->dir, there.dir, since);
 	if (err != 0) {
 		contents_close(&there);
 		return err;
@@ -306,18 +306,6 @@ int contents_move(struct contents *contents, int state, uint64_t since)
 	contents_close(contents);
 	*contents = there;
 	return 0;
-}
-
-int contents_raise(int state, uint64_t since)
-{
-	struct contents contents;
-	int err = 0;
-
-	contents_init(&contents);
-	if (folder_open(&contents, state, false))
-		err = folder_copy(contents.dir, contents.dir, since, since);
-	contents_close(&contents);
-	return err;
 }
 
 /* Handles one name for contents_clean(). Returns true if the contents were quarantined. */

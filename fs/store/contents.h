@@ -82,12 +82,8 @@ bool contents_look(
  * log's next file number is at least `since`. Returns 0 or an errno. */
 int contents_move(struct contents *contents, int state, uint64_t since);
 
-/* Copies all contents within a state directory, under their file numbers plus `since`. contents_clean() accepts the
- * copies only once the log's next file number is at least `since`. Returns 0 or an errno. */
-int contents_raise(int state, uint64_t since);
-
 /* contents_clean() schedules for removal the contents of each file for which `stays` returns false. It also gives valid
- * copies from contents_move() and contents_raise() their final names. `next` is the log's next file number. If the log
+ * copies from contents_move() their final names. `next` is the log's next file number. If the log
  * is `damaged`, unwanted contents are quarantined instead, since a lost line may have named them. Returns how many were
  * quarantined. */
 typedef bool contents_stays(const void *context, uint64_t node);

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: checked first
-# A file system with another log is mounted over the state directory after the start, as by a line of /etc/fstab that does
-# not wait for /var. The log that appears is used: its leases and freezes count, and tokens only grow.
+# A file system is mounted over the state directory after the start, as by a line of /etc/fstab that does not wait for /var.
+# The log of another mount is refused, and neither log loses anything. An earlier log of this mount is used again.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
 own_mounts
@@ -9,18 +9,22 @@ need jq
 token_of() {
 	jq -s '.[-1].token' <&"$1"
 }
+grants() {
+	"$TRY" "open:rw:$L/probe@try" close | grep -q '^close OK'
+}
+grants_here() {
+	grants && grep -q probe "$S"/log.*
+}
+refuses() {
+	"$TRY" "open:rw:$L/probe@try" | grep -q '^open EIO'
+}
 
 # A daemon on the file system's own log, as before the reboot.
-mkdir "$T/disk"
-mount --bind "$T/disk" "$S" || skip "nothing can be mounted here"
+mkdir -m 700 "$T/theirs" "$T/disk"
+mount --bind "$T/theirs" "$S" || skip "nothing can be mounted here"
 lokt_start
-for i in {1..20}; do
-	"$TRY" "open:rw:$L/history$i" close >/dev/null
-done
 echo 10h >"$M/leases/build"
-echo 10h >"$M/leases/taken"
-echo 10h >"$M/freezes/frozen"
-highest=$(status taken .holder.token)
+echo theirs >"$M/files/name"
 lokt_stop
 wait_until 20 umount "$S" || fail "the supervisor still uses the state directory"
 
@@ -28,42 +32,41 @@ wait_until 20 umount "$S" || fail "the supervisor still uses the state directory
 lokt_forget
 lokt_start
 exec 9<>"$L/held"
-exec 8<>"$L/taken"
 low=$(token_of 9)
-within "tokens begin again" 1 5 "$low"
 echo 10h >"$M/leases/early"
-queue waiter held
-mount --bind "$T/disk" "$S"
-
-wait_until 10 state_is frozen frozen || fail "the log is not noticed"
-exec 7<>"$L/after@try"
-within "a token above all" $((highest + 1)) 1000000000 "$(token_of 7)"
-same "the lease of the disk" lease "$(status build .holder.kind)"
-same "the lease from before" lease "$(status early .holder.kind)"
+echo 10h >"$M/freezes/frozen"
+echo ours >"$M/files/name"
+mount --bind "$T/theirs" "$S"
+wait_until 10 refuses || fail "the log of another mount is used"
+expect 'open EIO' "open:rw:$L/build@try"
+check "the message" wait_until 10 grep -qs "mounting again uses that log, and loses .*: umount -l $S\$" \
+	"$T/daemon.log" "$LOKT_CRASHLOG/syslog"
+umount -l "$S"
+wait_until 30 grants || fail "no service after the directory came back"
 same "the hold from before" "$low held" "$(jq -rs '.[-1] | "\(.token) \(.state)"' <&9)"
-same "who has what was leased" open "$(status taken .holder.kind)"
-same "the end of its lease" 1 "$(count '.event == "force-break" and .name == "taken"')"
-
-# All of it outlives the server.
-lokt_die
-same "the hold" "$low held" "$(jq -rs '.[-1] | "\(.token) \(.state)"' <&9)"
+same "the lease from before" lease "$(status early .holder.kind)"
+same "the file from before" ours "$(<"$M/files/name")"
+state_is build free || fail "the other log's lease was taken over"
 exec 9>&-
-granted "$waiter"
-same "the lease" lease "$(status build .holder.kind)"
-state_is frozen frozen || fail "the freeze is gone"
-cat "$M/audit.jsonl" >"$T/log"
-verify_chain "$T/log" '*'
 
-# The file system goes away again. The log below is an older one of this mount: what has ended since stays ended.
+# The log moves to an empty file system, which goes away again. The log below is an older one of this mount: what has ended since
+# stays ended.
+mount --bind "$T/disk" "$S"
+wait_until 10 grants_here || fail "the log does not move"
 rm "$M/leases/early" "$M/freezes/frozen"
+echo newer >"$M/files/name"
 exec 6<>"$L/early"
 umount -l "$S"
+wait_until 30 eval '"$TRY" "open:rw:$L/back@try" close && grep -q back\" "$S"/log.*' || fail "no return to the log below"
 same "no lease comes back" open "$(status early .holder.kind)"
 exec 9<>"$L/below@try"
-within "tokens grow on" "$(($(token_of 7) + 1))" 1000000000 "$(token_of 9)"
+within "tokens grow on" "$(($(token_of 6) + 1))" 1000000000 "$(token_of 9)"
 lokt_die
 same "the hold outlives the server" held "$(jq -rs '.[-1].state' <&6)"
+same "the file" newer "$(<"$M/files/name")"
 state_is frozen free || fail "a freeze came back"
+cat "$M/audit.jsonl" >"$T/log"
+verify_chain "$T/log" '*'
 
 # It is there and gone while no server can say so: what is below it is too old to go on from.
 mount --bind "$T/disk" "$S"
@@ -79,15 +82,12 @@ wait_until 30 state_is above held || fail "no service after the log came back"
 lokt_started
 same "the hold above" held "$(jq -rs '.[-1].state' <&5)"
 
-# The log that appears has a hold whose process still runs. Only a start looks for that process, so nothing is granted before.
-lokt_kill
-wait_until 20 umount "$S" || fail "the state directory is still in use"
-lokt_forget
-lokt_start
-mount --bind "$T/disk" "$S"
-wait_until 10 eval '! "$TRY" "open:rw:$L/probe@try"' || fail "the log with a live hold is used"
-expect 'open EIO' "open:rw:$L/above@try"
+# Mounting again uses the other log, with all that it had.
+exec 5>&- 6>&- 9>&-
+mount --bind "$T/theirs" "$S"
+wait_until 10 refuses || fail "the log of another mount is used"
 lokt_stop
 lokt_start
-expect 'open EAGAIN' "open:rw:$L/above@try"
+expect 'open EAGAIN' "open:rw:$L/build@try"
+same "its file" theirs "$(<"$M/files/name")"
 lokt_stop

@@ -58,15 +58,12 @@ sync -f "$S"
 lokt_start
 survives "a damaged line" kept
 
-# The disk is mounted too late. Its log has a hold of the last boot, which has no process any more.
-hold job x
-sync -f "$S"
-power_off
-die KILL "$job"
-lokt_forget
-lokt_start
+# An empty directory covers the disk for a while, and the server returns to its own log.
+mkdir -m 700 "$T/cover"
+mount --bind "$T/cover" "$S"
+wait_until 10 eval '"$TRY" "open:rw:$L/probe@try" close && grep -q probe "$S"/log.*' || fail "the log does not move"
 echo 1h >"$M/leases/early"
-disk_mount
+umount -l "$S"
 survives "a takeover" kept early
 
 cat /dev/zero >"$S/ballast" 2>/dev/null
