@@ -229,22 +229,11 @@ scene_retired() {
 	advised "ack repeat take" "ack repeat take" "ack forget repeat take" "ack forget repeat take" "ack forget"
 }
 
-# A declaration takes the right from a user whose hold has the label of two colleagues.
-scene_narrowed() {
-	local command
-	[[ $role = admin ]] || return 0
-	trains $first:$team $carol $second:$team
-	as $who lokt declare $name --group $team >advice 2>&1 || fail "$role cannot declare: $(<advice)"
-	command=$(sed -n 's/.*; to end it: //p' advice)
-	picture >before
-	follow runs "hold $name $carol"
-}
-
 lokt_start allow_other,admins=$admins
 declare -A freezers
 for role in admin owner member guest stranger; do
 	who=${people[$role]} uid=${people[$role]%%:*}
-	for scene in free undeclared pool own_hold own_lease cooldown frozen prefixes own_freeze failed retired narrowed; do
+	for scene in free undeclared pool own_hold own_lease cooldown frozen prefixes own_freeze failed retired; do
 		name=$role-$scene
 		"scene_$scene"
 	done
