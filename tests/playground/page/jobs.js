@@ -32,7 +32,7 @@ async function boardWithoutScript() {
 	assert.match(await row(page, 'job-1').innerText(), /^job-1\s+ok\s+\w+ ago\s*$/);
 	assert.match(await row(page, 'deploy').innerText(), /ci-41/);
 	assert.ok((await row(page, 'release').textContent()).includes(hostile.slice(0, 20)));
-	assert.ok((await card(page, 'described').locator('.about').textContent()).startsWith(`${hostile}????000`));
+	assert.ok((await card(page, 'described').locator('.about').textContent()).startsWith(`${hostile}??000`));
 	assert.equal(await page.locator('img, body script').count(), 0);
 	assert.equal(await page.locator('.rows > div').count(), 25);
 	for (const [name, mark] of [['billing', 'failed'], ['stopped', 'ok'], ['release', 'frozen'], ['deploy', 'held'], ['deploy', 'refused']])
