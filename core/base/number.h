@@ -1,4 +1,4 @@
-/* Provides arithmetic that several programs need. */
+/* Has small functions on integers, which the daemon and the tools share. */
 #ifndef CORE_NUMBER_H
 #define CORE_NUMBER_H
 

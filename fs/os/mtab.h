@@ -22,8 +22,10 @@ struct mount_walk {
 /* Does the same for the mounts that this process sees. */
 #define mounts_each(walk) mountinfo_each(walk, fopen("/proc/self/mountinfo", "re"))
 
-/* The two parts of those loops. mount_walk_next() returns false after the last mount. */
+/* Advances mountinfo_each() to the next mount. Returns false after the last one. */
 bool mount_walk_next(struct mount_walk *walk);
+
+/* Releases what mountinfo_each() has opened, when that loop ends. */
 void mount_walk_end(struct mount_walk *walk);
 
 /* Finds the Lokt mount of the device with these numbers. Returns false if this process sees none. */

@@ -177,7 +177,7 @@ static bool line_take(struct pass *pass, const char *text, size_t len)
 	return kind == LINE_BAD || line.seq != pass->last_seq || !strstr(text, pass->last_h);
 }
 
-/* Passes the lines from pass::from on to line_take(). Returns 0 or an errno. */
+/* Reads the log, beginning at pass::from, and gives each line to line_take(). Returns 0 or an errno. */
 static int log_read(struct pass *pass)
 {
 	struct lines lines;
