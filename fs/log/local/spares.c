@@ -6,8 +6,8 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "core/base/precondition.h"
 #include "fs/store/state_file.h"
-#include "fs/system/precondition.h"
 #include "fs/system/thread.h"
 
 /* The limit on the size of spares treats a smaller `keep` as this much, since a small log may grow by several times its

@@ -4,9 +4,9 @@
 #include <errno.h>
 #include <unistd.h>
 
+#include "core/base/precondition.h"
 #include "fs/store/state_file.h"
 #include "fs/store/watermark.h"
-#include "fs/system/precondition.h"
 
 static void *sync_both(void *context)
 {

@@ -2,8 +2,8 @@
  *
  * The simulator, the fuzzers and the sanitized builds define LOKT_PRECONDITIONS. Installed programs do not, because a check that is
  * itself wrong would stop a mount. They do not evaluate the condition either. assert(3) stays on in every build. */
-#ifndef FS_PRECONDITION_H
-#define FS_PRECONDITION_H
+#ifndef CORE_PRECONDITION_H
+#define CORE_PRECONDITION_H
 
 #include <assert.h>
 
