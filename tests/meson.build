@@ -7,6 +7,9 @@ in_build = ['LOKT_BUILD=' + meson.project_build_root()]
 limit = 1000 # seconds. It only ends a test that hangs, and is above that of harness/lib.sh, which cleans up
 unchecked = 'b_sanitize=none' # for programs that are started thousands of times, and are not what is tested
 programs = [loktfs_exe, lokt_exe] # scripts find these by their names, at the top of the build directory
+# The engine with its preconditions, for the simulators to link whole. In a sanitized build, `core` has them already.
+core_checked = get_option('b_sanitize') != 'none' ? [] : static_library('core-checked', core_engine_sources,
+  c_args: '-DLOKT_PRECONDITIONS', dependencies: core_base, override_options: 'b_lto=false', build_by_default: false)
 
 subdir('core')
 subdir('harness/helpers')

@@ -1,6 +1,6 @@
 /* Checks what a function's caller must ensure, in the builds that look for faults.
  *
- * The simulator, the fuzzers and the sanitized builds define LOKT_PRECONDITIONS. Installed programs do not, because a check that is
+ * The simulators, the fuzzers and the sanitized builds define LOKT_PRECONDITIONS. Installed programs do not, because a check that is
  * itself wrong would stop a mount. They do not evaluate the condition either. assert(3) stays on in every build. */
 #ifndef CORE_PRECONDITION_H
 #define CORE_PRECONDITION_H

@@ -39,7 +39,7 @@ sim_sources = files(
 )
 sim_sources += files('named.c', 'judge_named.c')
 sim_sources += files('fold.c', 'fold_json.c', 'judge_records.c', 'records.c', 'judge_label.c', 'labels.c', 'judge_trouble.c', 'trouble.c')
-lokt_sim = executable('lokt-sim', sim_sources, link_with: sim_daemon, link_args: sim_calls,
+lokt_sim = executable('lokt-sim', sim_sources, link_with: sim_daemon, link_whole: core_checked, link_args: sim_calls,
   dependencies: [core, fuse, crypto], override_options: 'b_lto=false', build_by_default: sim_plain)
 programs += lokt_sim
 if sim_plain
