@@ -1,5 +1,6 @@
 /* Writes the byte ranges of holds into a checkpoint. Restores them from a checkpoint, and from the log lines that change
  * them. See state/state.h. */
+#include "core/base/precondition.h"
 #include "core/rules/file_lock.h"
 #include "core/state/state.h"
 
@@ -17,6 +18,7 @@ static void extent_write(const struct claim *hold, uint64_t id, struct text *tex
 	const struct extent *extent = claim_extent(hold);
 	struct record part = record_new(PART_RANGE, 0);
 
+	precondition(hold->partial != ranges_are_whole(&extent->ranges));
 	part.token = hold->token;
 	part.id = id;
 	if (hold->partial)

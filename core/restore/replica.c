@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "core/base/duration.h"
+#include "core/base/precondition.h"
 #include "core/rules/cooldown.h"
 #include "core/rules/deadlock.h"
 #include "core/state/denial.h"
@@ -15,6 +16,7 @@ static void waiter_write(const struct claim *claim, struct text *text)
 {
 	struct record part = record_new(PART_WAITER, 0);
 
+	precondition(claim->token == 0 && claim->state != CLAIM_LOST);
 	claim_describe(claim, &part);
 	part.id = claim->id;
 	part.tid = claim->tid;
@@ -41,6 +43,7 @@ static void hold_write(const struct claim *claim, struct text *text)
 {
 	struct record part;
 
+	precondition(claim->token != 0);
 	hold_record(claim, &part);
 	part.id = claim->id;
 	part.orphan = claim->orphan;
@@ -119,6 +122,7 @@ static void state_write(const struct engine *engine, bool with_files, struct tex
 		{"writes", writes_write}};
 	struct record record = record_new(RECORD_CHECKPOINT, 0);
 
+	precondition(list_empty(&engine->ending.holds) && !engine->withdrawn);
 	engine_checkpoint(engine, &record);
 	record.token_limit = engine->token_limit;
 	if (engine->settings.rules < RULES) /* older hosts must save the same bytes */

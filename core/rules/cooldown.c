@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "core/base/duration.h"
+#include "core/base/precondition.h"
 #include "core/state/declared.h"
 #include "core/state/denial.h"
 #include "core/state/state.h"
@@ -19,6 +20,8 @@ static void cooldown_count(struct engine *engine, const struct cooldown *cooldow
 {
 	const int names = (int)cooldown->count;
 
+	precondition(count > 0 || cooldown->user->has[LIMIT_LEASES] > 0);
+	precondition(count > 0 || cooldown->user->has[LIMIT_NAMES] >= cooldown->count);
 	user_add(engine, cooldown->user, LIMIT_LEASES, count);
 	user_add(engine, cooldown->user, LIMIT_NAMES, count * names);
 }
@@ -35,6 +38,7 @@ static void waiters_announce(struct engine *engine, const struct lock *lock)
 static void cooldown_free(struct engine *engine, struct cooldown *cooldown)
 {
 	for (uint32_t i = 0; i < cooldown->count; i++) {
+		precondition(cooldown->locks[i]->cooldown == cooldown);
 		cooldown->locks[i]->cooldown = NULL;
 		waiters_announce(engine, cooldown->locks[i]);
 		lock_touch(engine, cooldown->locks[i]);
@@ -166,6 +170,8 @@ bool cooldown_begin(struct engine *engine, const struct claim *claim)
 {
 	struct record record = record_new(PART_COOLDOWN, engine->now.wall_ms);
 
+	precondition(claim->state == CLAIM_WAITING && engine_tokens_left(engine) > 0);
+	precondition(!claim->link[0].lock->cooldown || claim->ripe);
 	claim_describe(claim, &record);
 	record.token = engine->next_token;
 	record.every_ms = claim->every_ms;
@@ -182,6 +188,7 @@ void retry_apply(struct engine *engine, struct cooldown *cooldown, const struct 
 
 void cooldown_granted(struct engine *engine, struct cooldown *cooldown, struct record *record)
 {
+	precondition(record->kind == RECORD_ACQUIRE && record->token != 0);
 	record->next_ns = cooldown->timer.deadline_ns;
 	record->attempt = cooldown->run.attempt;
 	if (cooldown->token == record->token)
@@ -215,6 +222,7 @@ void cooldown_conclude(const struct claim *hold, uint32_t outcome)
 {
 	struct cooldown *cooldown = hold->link[0].lock->cooldown;
 
+	precondition(hold->state == CLAIM_HELD);
 	if (outcome != OUTCOME_NONE && cooldown && cooldown->run.token == hold->token)
 		cooldown->run.outcome = outcome;
 }

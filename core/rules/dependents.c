@@ -1,6 +1,7 @@
 /* See dependents.h. The walk is breadth-first, and its queue is a list through lock::reached. */
 #include "dependents.h"
 
+#include "core/base/precondition.h"
 #include "core/state/state.h"
 
 static void locks_reach(struct engine *engine, const struct claim *claim, struct list *reached)
@@ -30,6 +31,7 @@ static void waiters_reach(struct engine *engine, struct lock *lock, struct list 
 	list_each(item, following, &lock->waiters) {
 		const struct claim *waiter = claim_at(item);
 
+		precondition(waiter->token == 0);
 		lock->entangled |= waiter->keeps || waiter->links > 1;
 		locks_reach(engine, waiter, reached);
 		if (waiter->keeps)
@@ -49,6 +51,7 @@ bool dependents_include_self(struct engine *engine, const struct kept *origin)
 {
 	struct list reached, *at = &reached;
 
+	precondition(!is_reached(origin->claim));
 	list_init(&reached);
 	holds_reach(engine, origin, &reached);
 	for (unsigned depth = 1; depth < DEPTH_MAX && !is_reached(origin->claim); depth++)

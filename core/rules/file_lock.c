@@ -1,6 +1,7 @@
 /* See file_lock.h. */
 #include "file_lock.h"
 
+#include "core/base/precondition.h"
 #include "core/state/index.h"
 #include "hold.h"
 #include "file_owner.h"
@@ -89,6 +90,7 @@ static struct list *place_of(struct lock *lock, const struct claim *claim)
  * of that hold, because a grant may be undone. */
 static void fences_end(struct engine *engine, const struct claim *hold, const struct event *event)
 {
+	precondition(hold->state == CLAIM_HELD);
 	list_each(item, following, &hold->link[0].lock->lost) {
 		if (file_owner_owns(claim_at(item), file_owner_of(hold)))
 			hold_end_soon(engine, claim_at(item), event);
@@ -103,6 +105,7 @@ void file_enter(
 	const bool fits = lock_compatible(link->lock, claim);
 	struct list *place;
 
+	precondition(claim->state == CLAIM_WAITING);
 	if (claim->partial)
 		return;
 	if (own && !fits && claim->kind == HOLD_FLOCK) {
@@ -159,6 +162,8 @@ bool file_run(struct engine *engine, struct lock *lock, struct effects *fx)
 void file_convert(
 	struct engine *engine, struct claim *hold, struct claim *claim, struct effects *fx)
 {
+	precondition(hold->state == CLAIM_HELD && !hold->ends);
+	precondition(claim->state == CLAIM_WAITING && claim->link[0].lock == hold->link[0].lock);
 	const enum err err = hold_extend(engine, hold, claim, fx);
 
 	if (err != OK) {
@@ -197,6 +202,7 @@ static struct claim *hold_after(
 		lost ? NULL : index_after(lock, by, key, hold ? hold->link : NULL);
 	const struct list *next = lost ? hold->link[0].place.next : lock->lost.next;
 
+	precondition(link || next == &lock->lost || claim_at(next)->state == CLAIM_LOST);
 	if (link)
 		return link_claim(link);
 	return next == &lock->lost ? NULL : claim_at(next);
@@ -278,6 +284,7 @@ struct range file_blocker_range(const struct engine *engine, const struct event 
 {
 	const struct claim *hold = claim_find(engine, file_blocker(engine, event));
 
+	precondition(hold && hold->state == CLAIM_HELD);
 	return *ranges_clash(&claim_extent(hold)->ranges,
 		range_of(&event->locker, file_owner_of_event(event).mode));
 }

@@ -1,10 +1,12 @@
 /* See file_owner.h. */
 #include "file_owner.h"
 
+#include "core/base/precondition.h"
 #include "core/state/index.h"
 
 struct file_owner file_owner_of(const struct claim *claim)
 {
+	precondition(hold_is_on_file(claim->kind));
 	return (struct file_owner){
 		claim->process.host, claim->kind, claim->mode, *claim_locker(claim)};
 }
@@ -77,6 +79,7 @@ bool file_owner_has_more(const struct claim *claim, bool waits)
 /* A converted hold keeps its open file. So that one counts against the other kind of lock, and not the caller's. */
 bool file_owner_conflicts(const struct claim *hold, struct file_owner owner)
 {
+	precondition(hold->token != 0);
 	if (!ranges_clash(&claim_extent(hold)->ranges, range_of(&owner.locker, owner.mode)))
 		return false;
 	const struct claim *own =

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/precondition.h"
 #include "core/base/run_label.h"
 #include "core/state/state.h"
 #include "job_command.h"
@@ -55,6 +56,7 @@ static void letter_add(struct job_past *past, char run)
 {
 	size_t count = strlen(past->runs);
 
+	precondition(run != '\0' && count <= JOB_RUNS);
 	if (count == JOB_RUNS)
 		memmove(past->runs, past->runs + 1, --count);
 	past->runs[count] = run;
@@ -148,6 +150,7 @@ static int spares_fill(struct engine *engine, struct spares *spares, const struc
 
 	if (!names_ok(names))
 		return ERR_CORRUPT;
+	precondition(spares->count + names_count(names) <= GROUP_MAX);
 	while (names_next(&names, name))
 		if (!(spares->jobs[spares->count++] = job_alloc(engine, name)))
 			return ERR_NO_MEMORY;
@@ -166,6 +169,7 @@ static void spares_finish(struct engine *engine, struct spares *spares)
 static struct job *spare_enter(
 	struct engine *engine, struct spares *spares, size_t i, const struct job_update *update)
 {
+	precondition(i < spares->count && spares->jobs[i]);
 	struct job *job = spares->jobs[i];
 
 	if (!job_has_room(engine, spares->user->uid))
@@ -230,6 +234,7 @@ static int run_note(struct engine *engine, const struct record *end, const struc
 	struct job_update update = {
 		.record = end, .host = host, .early = claim ? claim_run(claim) : end->run};
 
+	precondition(!claim || claim->state == CLAIM_HELD);
 	if (end->returned || hold_is_on_file(hold) || update.early.outcome > OUTCOME_EXIT)
 		return OK;
 	update.run = run_of(end, hold, update.early.outcome);

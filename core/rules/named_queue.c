@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "core/base/precondition.h"
 #include "core/state/index.h"
 #include "core/state/named.h"
 #include "core/state/state.h"
@@ -60,6 +61,7 @@ struct link *chooser_after(const struct lock *pool, const struct link *link)
 {
 	struct link *next;
 
+	precondition(!link || link->pool);
 	while ((next = index_after(pool, WAITERS_BY_NEED, 0, link)) &&
 		!(next->need && link_claim(next)->state == CLAIM_WAITING))
 		link = next;
@@ -84,6 +86,8 @@ struct seeker {
 
 static struct seeker seeker_of(const struct engine *engine, const struct link *link)
 {
+	precondition(link->pool && link->lock->named);
+	precondition(link_claim(link)->token == 0);
 	return (struct seeker){engine, link, claim_passes(engine, link_claim(link))};
 }
 
@@ -124,6 +128,7 @@ uint32_t named_demand(const struct engine *engine, const struct link *link)
 	const struct claim *claim = link_claim(link);
 	uint32_t demand = link->need;
 
+	precondition(link->pool && claim->token == 0);
 	for (const struct link *each = link; each < claim->link + claim->links; each++)
 		demand += link_is_slot(each, link) &&
 			named_service(engine, link->lock->name, each->lock->name) == SERVICE_IN;
@@ -171,6 +176,7 @@ bool named_is_spent(const struct engine *engine, const struct link *link)
 {
 	const struct seeker seeker = {engine, link, engine->passes > 0};
 
+	precondition(link->need > 0);
 	return chooser_holds_back(engine, link_claim(link)) && slots_left(&seeker) <= link->need;
 }
 
@@ -208,6 +214,7 @@ static enum err slot_choose(struct engine *engine, struct link *link)
 		}
 	}
 	assert(most > USE_BUSY);
+	precondition(strcmp(link->lock->name, best) < 0 && !claim_link(link_claim(link), best));
 	claim_names(link_claim(link), names);
 	if (strlen(names) + 1 + strlen(best) > SPEC_MAX)
 		return ERR_TOO_LONG;
@@ -218,6 +225,7 @@ enum err named_choose(struct engine *engine, struct claim *claim)
 {
 	enum err err = OK;
 
+	precondition(claim->pooled && claim->state == CLAIM_WAITING);
 	/* A slot sorts after its pool, so the pool's link stays where it is. */
 	for (uint32_t i = 0; i < claim->links; i++)
 		while (err == OK && claim->link[i].pool && claim->link[i].need)
@@ -229,6 +237,7 @@ enum err named_choose(struct engine *engine, struct claim *claim)
 /* Returns how many slots a claim has or needs of the pool at `link`. */
 static uint32_t slots_count(const struct link *link)
 {
+	precondition(link && link->pool);
 	const struct claim *claim = link_claim(link);
 	uint32_t count = link->need;
 
@@ -240,6 +249,7 @@ static uint32_t slots_count(const struct link *link)
 /* Returns true if a lease with all the names of a waiter could be its grant. */
 static bool lease_answers(const struct claim *lease, const struct claim *claim)
 {
+	precondition(lease->kind == HOLD_LEASE && lease->state == CLAIM_HELD);
 	for (uint32_t i = 0; i < claim->links; i++) {
 		const struct link *link = &claim->link[i];
 

@@ -1,6 +1,7 @@
 /* See range_change.h. */
 #include "range_change.h"
 
+#include "core/base/precondition.h"
 #include "core/state/denial.h"
 #include "core/state/state.h"
 
@@ -55,6 +56,7 @@ enum err hold_extend(
 	struct range_set gain = {0};
 	enum err err = ERR_NO_MEMORY;
 
+	precondition(hold->kind == claim->kind);
 	if (!parts || !hold->process.host ||
 		gain_find(engine, &gain, &extent->ranges, change.range))
 		err = hold_change_ranges(engine, hold, &change, fx);
@@ -101,6 +103,7 @@ void hold_trim(
 
 void gain_withdraw(struct engine *engine, uint64_t id)
 {
+	precondition(!engine->withdrawn);
 	for (struct tree_node *n = tree_first(&engine->file_locks); n; n = tree_next(n))
 		list_each(item, following, &container_of(n, struct lock, by_file)->holders) {
 			const struct extent *extent = claim_extent(claim_at(item));
@@ -126,6 +129,7 @@ void gain_return(struct engine *engine, struct effects *fx)
 {
 	struct claim *hold = engine->withdrawn ? claim_find(engine, engine->withdrawn) : NULL;
 
+	precondition(!hold || hold_is_on_file(hold->kind));
 	while (hold && claim_extent(hold)->gain.count && effects_room(fx))
 		piece_return(engine, hold, fx);
 	if (!hold || !claim_extent(hold)->gain.count)

@@ -6,6 +6,7 @@
 
 #include "core/base/duration.h"
 #include "core/base/outcome.h"
+#include "core/base/precondition.h"
 #include "core/state/state.h"
 
 #define WORD "reason"
@@ -20,6 +21,7 @@ static size_t last_line_find(const char *text, size_t len)
 {
 	size_t start = len - 1;
 
+	precondition(len > 0 && text[len - 1] == '\n');
 	while (start > 0 && text[start - 1] != '\n')
 		start--;
 	return start;
@@ -39,6 +41,7 @@ uint32_t reason_joined_failure(const char *text, size_t len)
 
 int reason_parse(const char *text, size_t len, char reason[DETAIL_MAX + 1])
 {
+	precondition(reason_is_meant(text, len));
 	if (reason_joined_failure(text, len) != OUTCOME_NONE)
 		len = last_line_find(text, len);
 	const size_t whole = blanks_trim(&text, len);
@@ -55,6 +58,7 @@ bool reason_set(struct engine *engine, struct claim *claim, const char *reason)
 {
 	char *copy = *reason ? engine_alloc(engine, strlen(reason) + 1) : NULL;
 
+	precondition(strlen(reason) <= DETAIL_MAX);
 	if (*reason && !copy)
 		return false;
 	free(claim->reason);

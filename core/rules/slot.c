@@ -1,6 +1,7 @@
 /* See slot.h. */
 #include "slot.h"
 
+#include "core/base/precondition.h"
 #include "core/state/index.h"
 #include "core/state/state.h"
 
@@ -38,10 +39,16 @@ static void slots_find(const struct lock *lock, uint32_t take, uint32_t *numbers
 
 void slots_assign(const struct engine *engine, struct claim *claim)
 {
+	precondition(claim->state == CLAIM_WAITING && !claim->numbered);
+	precondition(engine_tokens_left(engine) > 0);
 	claim->numbered = claim->slots > 1 && engine->settings.rules > 1 &&
 		slot_list_length(claim->links, claim->take) > 0;
-	for (uint32_t i = 0; claim->numbered && i < claim->links; i++)
+	for (uint32_t i = 0; claim->numbered && i < claim->links; i++) {
 		slots_find(claim->link[i].lock, claim->take, link_slots(&claim->link[i]));
+		/* A damaged state may give slots to the kinds of claim that no size limits. */
+		precondition(claim->mode == MODE_SHARED || hold_is_on_file(claim->kind) ||
+			link_slots(&claim->link[i])[claim->take - 1] < claim->slots);
+	}
 }
 
 void slots_next(const struct engine *engine, const char *name, uint32_t take, uint32_t *numbers)
@@ -56,6 +63,7 @@ void slots_next(const struct engine *engine, const char *name, uint32_t take, ui
 
 bool slots_restore(struct claim *claim, const struct record *record)
 {
+	precondition(claim->state == CLAIM_WAITING && claim->take > 0);
 	claim->numbered = record->slot.count > 0;
 	if (claim->numbered && record->slot.count != slot_list_length(claim->links, claim->take))
 		return false;

@@ -2,6 +2,7 @@
 #include "watch.h"
 
 #include "core/base/path.h"
+#include "core/base/precondition.h"
 #include "core/state/health.h"
 #include "core/state/state.h"
 #include "freeze.h"
@@ -33,6 +34,7 @@ int want_note(struct engine *engine, const char *name, uint32_t uid)
 {
 	struct job *job = want_find(engine, &name, &uid);
 
+	precondition(engine->jobs.version_7);
 	if (!job && !(job = job_create(engine, name, uid)))
 		return ERR_NO_MEMORY;
 	if (!job->overdue_ms)
@@ -156,6 +158,7 @@ static void verdict_keep(const struct engine *engine, struct job *job, int64_t n
 
 void watch_set(struct engine *engine, struct job *job, uint64_t overdue_ms, int64_t now_ms)
 {
+	precondition(overdue_ms > 0 && overdue_ms <= OVERDUE_MAX_MS);
 	if (job->overdue_ms == overdue_ms)
 		return;
 	if (engine->jobs.version_6)
@@ -167,6 +170,7 @@ void watch_set(struct engine *engine, struct job *job, uint64_t overdue_ms, int6
 
 void watch_note(struct engine *engine, struct job *job, const struct record *record)
 {
+	precondition(job->overdue_ms || job_has_room(engine, job->user->uid));
 	watch_set(engine, job, record->overdue_ms, record->wall_ms);
 	trouble_import(job, record);
 }

@@ -2,6 +2,7 @@
 #include "write.h"
 
 #include "change.h"
+#include "core/base/precondition.h"
 #include "core/state/node.h"
 #include "core/state/state.h"
 
@@ -65,6 +66,7 @@ static void write_log(struct engine *engine, struct node *node, struct effects *
 {
 	struct record *record = effects_record(fx, RECORD_WRITE, engine->now.wall_ms);
 
+	precondition(node->type != NODE_FOLDER && !node->kept.removed);
 	record->uid = node->writer_uid;
 	record->pid = node->writer.pid;
 	record->host = node->writer.host;

@@ -4,11 +4,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/precondition.h"
 #include "index.h"
 #include "state.h"
 
 static void partial_set(struct claim *claim, bool partial)
 {
+	precondition(!claim->partial || claim->link[0].lock->partial > 0);
 	claim->link[0].lock->partial += (unsigned)partial - claim->partial;
 	claim->partial = partial;
 }
@@ -20,6 +22,7 @@ static uint32_t extra_of(uint32_t ranges, uint32_t handles)
 
 static void extra_set(struct engine *engine, struct claim *hold, uint32_t extra)
 {
+	precondition(hold->user->has[LIMIT_HOLDS] >= claim_extent(hold)->extra);
 	user_add(engine, hold->user, LIMIT_HOLDS, (int)(extra - claim_extent(hold)->extra));
 	claim_extent(hold)->extra = extra;
 }
@@ -30,6 +33,7 @@ static void extent_changed(struct engine *engine, struct claim *hold)
 	const struct extent *extent = claim_extent(hold);
 	const bool writes = ranges_clash(&extent->ranges, (struct range){.mode = MODE_SHARED});
 
+	precondition(hold_is_on_file(hold->kind) && hold->links == 1);
 	hold->mode = writes ? MODE_EXCLUSIVE : MODE_SHARED;
 	partial_set(hold, !ranges_are_whole(&extent->ranges));
 	extra_set(engine, hold, extra_of(extent->ranges.count, extent->n_handles));
@@ -46,6 +50,7 @@ void extent_init(struct claim *claim)
 
 void extent_grant(struct engine *engine, struct claim *claim)
 {
+	precondition(claim_extent(claim)->ranges.count == 0 && !claim_is_blocked(claim));
 	claim_extent(claim)->ranges = (struct range_set){.count = 1, .one = claim_range(claim)};
 	extent_changed(engine, claim);
 }
@@ -71,6 +76,7 @@ void extent_finish(struct engine *engine, struct claim *claim)
 
 void extent_clear(struct engine *engine, struct claim *hold)
 {
+	precondition(hold->state == CLAIM_HELD && hold->kind == HOLD_FCNTL);
 	index_leave(&hold->link[0]);
 	ranges_finish(&claim_extent(hold)->ranges);
 	extent_changed(engine, hold);
@@ -135,6 +141,8 @@ enum err extent_change_ranges(
 	const uint32_t count = range_splice_count(&extent->ranges, &splice);
 	const uint32_t extra = extra_of(count, extent->n_handles + (change->handle != 0));
 
+	precondition(hold->token != 0);
+	precondition(hold->state == CLAIM_HELD || !change->locks || change->final);
 	if (!change->final && extra > extent->extra &&
 		!user_may(engine, hold->user, LIMIT_HOLDS, extra - extent->extra))
 		return ERR_LIMIT;
@@ -156,6 +164,7 @@ void extent_undo(struct engine *engine, struct claim *hold)
 
 	if (list_empty(&extent->converted))
 		return;
+	precondition(extent->fallback_handles <= extent->n_handles);
 	index_leave(&hold->link[0]);
 	extent->ranges = extent->fallback;
 	extent->n_handles = extent->fallback_handles;

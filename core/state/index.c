@@ -6,6 +6,7 @@
 
 #include "claim.h"
 #include "core/base/fnv.h"
+#include "core/base/precondition.h"
 
 /* A key of a claim, or one of its ranges. */
 struct mark {
@@ -109,6 +110,8 @@ static bool mark_add(struct link *link, enum index_key by, uint64_t key, uint64_
 {
 	struct mark *mark = calloc(1, sizeof(*mark));
 
+	precondition(link->entered >> by & 1);
+	precondition(!tree_find(&link->lock->index->marks[by], &(struct place){key, link->order}));
 	if (!mark)
 		return false;
 	*mark = (struct mark){.key = key, .order = link->order, .last = last, .link = link};
@@ -155,6 +158,7 @@ static void index_key_leave(struct link *link, enum index_key by)
 {
 	uint64_t key;
 
+	precondition(link->lock->index->entered[by] > 0);
 	if (is_of_ranges(by)) {
 		const struct range_set *set = &claim_extent(link_claim(link))->ranges;
 
@@ -183,6 +187,7 @@ void index_ranges_leave(struct link *link, uint32_t from, uint32_t count)
 {
 	const struct range *all = ranges_of(&claim_extent(link_claim(link))->ranges);
 
+	precondition(from + count <= claim_extent(link_claim(link))->ranges.count);
 	for (uint32_t i = from; i < from + count; i++)
 		if (is_entered(link, index_key_of(all[i])))
 			mark_remove(link, index_key_of(all[i]), all[i].start);
@@ -193,6 +198,7 @@ static void ranges_enter(struct link *link, enum index_key by, uint32_t from, ui
 {
 	const struct range *all = ranges_of(&claim_extent(link_claim(link))->ranges);
 
+	precondition(from + count <= claim_extent(link_claim(link))->ranges.count);
 	for (uint32_t i = from; i < from + count && is_entered(link, by); i++)
 		if (index_key_of(all[i]) == by &&
 			!mark_add(link, by, all[i].start, range_last(all[i])))
@@ -217,6 +223,8 @@ static bool index_key_enter(struct link *link, enum index_key by)
 {
 	uint64_t key;
 
+	precondition((by < WAITERS_BY_LABEL) == (link_claim(link)->state == CLAIM_HELD));
+	precondition(link->lock->file || !is_of_ranges(by));
 	link->entered |= (uint16_t)(1U << by);
 	link->lock->index->entered[by]++;
 	if (is_of_ranges(by))
@@ -263,9 +271,12 @@ static const struct tree *index_key_complete(const struct lock *lock, enum index
 
 	if (count < 2 || (!lock->index && !(link_at(at)->lock->index = index_create())))
 		return NULL;
-	for (; lock->index->entered[by] < count; at = at->prev)
+	precondition(lock->index->entered[by] <= count);
+	for (; lock->index->entered[by] < count; at = at->prev) {
+		precondition(at != list_of(lock, by));
 		if (!is_entered(link_at(at), by) && !index_key_enter(link_at(at), by))
 			return NULL;
+	}
 	return &lock->index->marks[by];
 }
 
@@ -278,6 +289,7 @@ struct link *index_after(
 	const struct tree *marks = in_list ? NULL : index_key_complete(lock, by);
 	const struct list *list = list_of(lock, by), *next = link ? link->place.next : list->next;
 
+	precondition(!link || link->lock == lock);
 	if (!marks)
 		return next == list ? NULL : link_at(next);
 	const struct mark *mark =
@@ -360,8 +372,10 @@ void index_block(struct claim *waiter, const struct clash *clash)
 	const struct lock *lock = waiter->link[0].lock;
 	struct mark *mark;
 
+	precondition(waiter->state == CLAIM_WAITING && !claim_is_blocked(waiter));
 	if (!clash_find(lock, clash, true, &mark) || !mark)
 		return;
+	precondition(lock->index->blocked < lock->waiting);
 	list_add_before(&mark->blocked, &claim_extent(waiter)->blocked);
 	lock->index->blocked++;
 }
@@ -370,6 +384,7 @@ void index_unblock(struct claim *waiter)
 {
 	if (!claim_is_blocked(waiter))
 		return;
+	precondition(waiter->link[0].lock->index->blocked > 0);
 	list_remove(&claim_extent(waiter)->blocked);
 	waiter->link[0].lock->index->blocked--;
 }

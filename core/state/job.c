@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/precondition.h"
 #include "declared.h"
 #include "state.h"
 
@@ -153,6 +154,7 @@ static bool user_is_crowded(const struct jobs *jobs, const struct user *user, ui
 {
 	const uint32_t count = user->has[LIMIT_JOBS] - user->wanting;
 
+	precondition(user->has[LIMIT_JOBS] >= user->wanting + user->watches + watched);
 	return count > jobs->user_max ||
 		(jobs->version_7 && jobs->user_max == WATCHES_OF_USER &&
 			count - user->watches - watched > JOBS_OF_USER);
@@ -164,6 +166,7 @@ static bool all_are_crowded(const struct engine *engine, uint32_t watched)
 	const struct jobs *jobs = &engine->jobs;
 	const uint32_t count = engine->has[LIMIT_JOBS] - jobs->wanting;
 
+	precondition(engine->has[LIMIT_JOBS] >= jobs->wanting + jobs->watches + watched);
 	return count > jobs->total_max ||
 		(jobs->version_7 && jobs->total_max == WATCHES_OF_ALL &&
 			count - jobs->watches - watched > JOBS_OF_ALL);
@@ -208,6 +211,7 @@ bool job_reserve(struct engine *engine)
 
 struct job *job_declare(struct engine *engine, const char *name, uint64_t first_token)
 {
+	precondition(engine->jobs.spare && user_find(engine, JOB_DECLARED));
 	struct job *job = job_init(engine->jobs.spare, name);
 
 	engine->jobs.spare = NULL;
@@ -246,6 +250,7 @@ static void job_unlist(struct job *job)
 
 void job_touch(struct engine *engine, struct job *job)
 {
+	precondition(!job->overdue_ms || !job->wants_watch);
 	if (job->overdue_ms || job->wants_watch)
 		return;
 	job_unlist(job);
@@ -257,6 +262,8 @@ void job_watch(struct engine *engine, struct job *job, uint64_t overdue_ms)
 {
 	const uint32_t more = (uint32_t)((overdue_ms > 0) - (job->overdue_ms > 0));
 
+	precondition(!job->overdue_ms || (job->user->watches > 0 && engine->jobs.watches > 0));
+	precondition(!job->wants_watch || (job->user->wanting > 0 && engine->jobs.wanting > 0));
 	job->user->watches += more;
 	engine->jobs.watches += more;
 	job->user->wanting -= job->wants_watch;
@@ -278,9 +285,11 @@ void job_want(struct engine *engine, struct job *job)
 
 void job_destroy(struct engine *engine, struct job *job)
 {
+	precondition(list_empty(&job->of_all) == (job->overdue_ms || job->wants_watch));
 	job_watch(engine, job, 0);
 	job_unlist(job);
 	tree_remove(&engine->jobs.by_key, &job->by_key);
+	precondition(job->user->has[LIMIT_JOBS] > job->user->watches + job->user->wanting);
 	user_add(engine, job->user, LIMIT_JOBS, -1);
 	user_put(engine, job->user);
 	free(job);

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "core/base/precondition.h"
 #include "state.h"
 
 /* Returns the file that declares a name as such a pool, or NULL. The names of the files were checked when they were made. */
@@ -124,6 +125,7 @@ static bool pool_is_short(const struct engine *engine, const struct link *pool)
 	const struct claim *claim = link_claim(pool);
 	uint32_t need = pool->need;
 
+	precondition(pool->lock->named && need <= claim->take);
 	for (const struct link *link = pool; link < claim->link + claim->links; link++)
 		if (link_is_slot(link, pool) && !declaration_file(engine, link->lock->name))
 			return true;

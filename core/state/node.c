@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "core/base/path.h"
+#include "core/base/precondition.h"
 #include "state.h"
 
 int node_compare(const void *number, const struct tree_node *node)
@@ -61,6 +62,7 @@ const char *node_root_name(uint64_t number)
 	static const char *const names[NODE_ROOTS + 1] = {
 		[NODE_RUN] = "run", [NODE_FILES] = "files", [NODE_DECLARED] = "declared"};
 
+	precondition(number >= NODE_RUN && number <= NODE_ROOTS);
 	return names[number];
 }
 
@@ -247,6 +249,8 @@ struct node *node_create(struct engine *engine, uint64_t number, enum node_type 
 {
 	struct node *node = engine->spare_node;
 
+	precondition(node && user_find(engine, uid));
+	precondition(number >= NODE_FIRST && !node_find(engine, number));
 	engine->spare_node = NULL;
 	node_init(engine, node, number, type);
 	node->uid = uid;
@@ -262,6 +266,7 @@ static void link_count(struct engine *engine, const struct node *node, int count
 {
 	if (list_empty(&node->names))
 		return;
+	precondition(count > 0 || (node->owner->links > 0 && engine->links > 0));
 	node->owner->links += (uint32_t)count;
 	engine->links += (uint32_t)count;
 }
@@ -270,6 +275,8 @@ void entry_create(struct engine *engine, struct node *folder, struct node *node)
 {
 	struct dentry *entry = engine->spare_entry;
 
+	precondition(entry && !entry_find(folder, entry->name));
+	precondition(folder->type == NODE_FOLDER && !node_is_nameless(folder));
 	engine->spare_entry = NULL;
 	entry->folder = folder;
 	entry->node = node;
@@ -281,6 +288,7 @@ void entry_create(struct engine *engine, struct node *folder, struct node *node)
 
 void entry_destroy(struct engine *engine, struct dentry *entry)
 {
+	precondition((entry->node->type == NODE_FOLDER ? entry->folder : entry->node)->links > 0);
 	--*(entry->node->type == NODE_FOLDER ? &entry->folder->links : &entry->node->links);
 	tree_remove(&entry->folder->entries, &entry->by_name);
 	list_remove(&entry->same);
@@ -292,6 +300,7 @@ void node_keep_add(struct node *node)
 {
 	struct node_keep *keep = node->kept.keep;
 
+	precondition(!node->kept.removed && list_empty(&node->names));
 	node->kept.removed = true;
 	node->owner = NULL;
 	node->delete_pending = 0;
@@ -307,6 +316,7 @@ void node_excuse(struct engine *engine, struct node *node, bool excused)
 
 	if (sign == 0)
 		return;
+	precondition(excused || node->owner->excused[LIMIT_FILES] > 0);
 	node->excused = excused;
 	node->owner->excused[LIMIT_FILES] += sign;
 	node->owner->excused[LIMIT_SPACE] += sign * node->charged;
@@ -316,6 +326,8 @@ void node_excuse(struct engine *engine, struct node *node, bool excused)
 
 void node_destroy(struct engine *engine, struct node *node)
 {
+	precondition(node_is_nameless(node) && !node->entries.root);
+	precondition(node->owner->has[LIMIT_FILES] > 0);
 	node_excuse(engine, node, false);
 	timer_set(&engine->writes, &node->timer, NEVER);
 	user_add(engine, node->owner, LIMIT_FILES, -1);
@@ -363,6 +375,7 @@ void node_give(struct engine *engine, struct node *node, uint32_t uid)
 	struct user *before = node->owner, *owner = user_get(engine, uid);
 	const uint32_t links = node->type != NODE_FOLDER && node->links ? node->links - 1 : 0;
 
+	precondition(before->links >= links);
 	node_excuse(engine, node, false);
 	before->links -= links;
 	owner->links += links;
@@ -379,6 +392,7 @@ void node_resize(struct engine *engine, struct node *node, uint64_t size)
 {
 	const uint32_t kib = node_kib(size);
 
+	precondition(!node->kept.removed);
 	node_excuse(engine, node, false);
 	user_add(engine, node->owner, LIMIT_SPACE, (int)kib - (int)node->charged);
 	node->charged = kib;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/precondition.h"
 #include "state.h"
 
 #define ROOM_MIN 4
@@ -62,6 +63,8 @@ static void piece_add(struct range_splice *splice, struct range piece)
 {
 	struct range *last = splice->count ? &splice->pieces[splice->count - 1] : NULL;
 
+	precondition(piece.start <= range_last(piece));
+	precondition(!last || range_last(*last) < piece.start);
 	if (last && last->mode == piece.mode && range_last(*last) + 1 == piece.start)
 		last->tail = piece.tail;
 	else
@@ -124,6 +127,12 @@ void range_splice_apply(struct range_set *set, const struct range_splice *splice
 {
 	struct range *all = set->many ? set->many : &set->one;
 
+	precondition(splice->from <= splice->to && splice->to <= set->count);
+	precondition(range_splice_count(set, splice) <= (set->many ? set->room : 1));
+	precondition(!splice->count || !splice->from ||
+		range_last(all[splice->from - 1]) < splice->pieces[0].start);
+	precondition(!splice->count || splice->to == set->count ||
+		range_last(splice->pieces[splice->count - 1]) < all[splice->to].start);
 	memmove(all + splice->from + splice->count, all + splice->to,
 		(set->count - splice->to) * sizeof(*all));
 	memcpy(all + splice->from, splice->pieces, splice->count * sizeof(*all));
@@ -159,6 +168,7 @@ bool ranges_paint(struct engine *engine, struct range_set *set, struct range ran
 
 bool ranges_copy(struct engine *engine, struct range_set *copy, const struct range_set *set)
 {
+	precondition(copy->count == 0);
 	if (!ranges_reserve(engine, copy, set->count))
 		return false;
 	memcpy(copy->many ? copy->many : &copy->one, ranges_of(set),
