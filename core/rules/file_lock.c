@@ -3,11 +3,124 @@
 
 #include "core/base/precondition.h"
 #include "core/state/index.h"
+#include "core/state/state.h"
 #include "hold.h"
-#include "file_owner.h"
 #include "queue.h"
 #include "range_change.h"
-#include "core/state/state.h"
+
+/* The owner of a lock on a file, with the mode and the bytes that the owner has requested. The owner of a flock(2) lock is the
+ * open file. The owner of an fcntl(2) lock is the process or open file that the kernel names in locker::owner. */
+struct file_owner {
+	uint32_t host;
+	enum hold_kind kind;
+	enum mode mode;
+	struct locker locker;
+};
+
+static struct file_owner file_owner_of(const struct claim *claim)
+{
+	precondition(hold_is_on_file(claim->kind));
+	return (struct file_owner){
+		claim->process.host, claim->kind, claim->mode, *claim_locker(claim)};
+}
+
+static struct file_owner file_owner_of_event(const struct event *event)
+{
+	return (struct file_owner){event->who.process.host, event->hold,
+		event->spec ? event->spec->mode : MODE_EXCLUSIVE, event->locker};
+}
+
+/* Returns true if the hold was first taken through the same open file that `owner` uses. */
+static bool file_owner_has_handle(const struct claim *hold, struct file_owner owner)
+{
+	return hold->process.host == owner.host &&
+		claim_locker(hold)->handle == owner.locker.handle;
+}
+
+/* Returns true if the hold belongs to `owner` and is not about to end. */
+static bool file_owner_owns(const struct claim *hold, struct file_owner owner)
+{
+	if (hold->kind != owner.kind || hold->process.host != owner.host || hold->ends)
+		return false;
+	return hold->kind == HOLD_FLOCK ? file_owner_has_handle(hold, owner)
+					: claim_locker(hold)->owner == owner.locker.owner;
+}
+
+/* Returns true if the hold belongs to `owner`, or is the other kind of lock on the same open file. Some programs take
+ * both a flock(2) and an fcntl(2) lock for portability, and must not block themselves. */
+static bool file_owner_shares(const struct claim *hold, struct file_owner owner)
+{
+	return hold->kind == owner.kind ? file_owner_owns(hold, owner)
+					: file_owner_has_handle(hold, owner);
+}
+
+/* Returns the key under which index_after() finds the owner's claims with BY_OWNER. */
+static uint64_t file_owner_key(struct file_owner owner)
+{
+	return owner_key(owner.host, owner.kind, &owner.locker);
+}
+
+/* Returns the owner's hold on `lock`, or NULL if the owner has none. */
+static struct claim *file_owner_hold(const struct lock *lock, struct file_owner owner)
+{
+	const uint64_t key = file_owner_key(owner);
+
+	for (const struct link *link = NULL; (link = index_after(lock, BY_OWNER, key, link));)
+		if (file_owner_owns(link_claim(link), owner))
+			return link_claim(link);
+	return NULL;
+}
+
+/* Returns true if the owner of `asker` has another claim with this key. */
+static bool own_find(const struct claim *asker, enum index_key by, uint64_t key)
+{
+	const struct lock *lock = asker->link[0].lock;
+
+	for (const struct link *link = NULL; (link = index_after(lock, by, key, link));)
+		if (link_claim(link) != asker &&
+			file_owner_shares(link_claim(link), file_owner_of(asker)))
+			return true;
+	return false;
+}
+
+/* Returns true if the owner of `claim` has another claim on the file: a waiting claim if `waits` is true, else a hold.
+ * The other kind of lock (flock(2) or fcntl(2)) on the same open file counts too. */
+static bool file_owner_has_more(const struct claim *claim, bool waits)
+{
+	const struct file_owner owner = file_owner_of(claim);
+	const enum index_key by_owner = waits ? WAITERS_BY_OWNER : BY_OWNER;
+
+	if (owner.kind == HOLD_FLOCK)
+		return own_find(claim, waits ? WAITERS_BY_HANDLE : BY_HANDLE,
+			handle_key(owner.host, &owner.locker));
+	return own_find(claim, by_owner, file_owner_key(owner)) ||
+		own_find(claim, by_owner, owner_key(owner.host, HOLD_FLOCK, &owner.locker));
+}
+
+/* Returns true if the hold blocks the owner's request: the ranges conflict, and the hold is another owner's.
+ * A converted hold keeps its open file. So that one counts against the other kind of lock, and not the caller's. */
+static bool file_owner_conflicts(const struct claim *hold, struct file_owner owner)
+{
+	precondition(hold->token != 0);
+	if (!ranges_clash(&claim_extent(hold)->ranges, range_of(&owner.locker, owner.mode)))
+		return false;
+	const struct claim *own =
+		hold->kind == owner.kind ? NULL : file_owner_hold(hold->link[0].lock, owner);
+
+	return !file_owner_shares(hold, own ? file_owner_of(own) : owner);
+}
+
+static bool conflicts_with(const struct claim *hold, const void *owner)
+{
+	return file_owner_conflicts(hold, *(const struct file_owner *)owner);
+}
+
+/* Returns the first hold on `lock` that blocks the owner's request, or NULL. */
+static struct claim *file_owner_blocker(const struct lock *lock, struct file_owner owner)
+{
+	return index_clash(
+		lock, &(struct clash){range_of(&owner.locker, owner.mode), conflicts_with, &owner});
+}
 
 bool file_fits(const struct claim *claim)
 {

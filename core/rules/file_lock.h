@@ -2,8 +2,8 @@
  * differences:
  *
  * - The lock belongs to the file, not to its name. Its name follows the file's path.
- * - A lock owner, which is a process or an open file (see file_owner.h), has at most one hold on a file. Asking again
- *   converts that hold, which keeps its token.
+ * - A lock owner, which is a process or an open file, has at most one hold on a file. Asking again converts that hold,
+ *   which keeps its token.
  * - An owner's request goes before the waiters that its own hold is blocking.
  * - A request for part of a file waits only for holders, never for waiters.
  * - Once a hold is lost, writes fail on the open files through which it was taken.
