@@ -1,2 +1,2 @@
-playground_sources += files('api.c', 'command.c', 'connection.c', 'fixture.c', 'histogram.c', 'load.c', 'plan.c',
+playground_sources += files('api.c', 'command.c', 'connection.c', 'fixture.c', 'plan.c',
   'result.c', 'shared.c')
