@@ -294,9 +294,9 @@ void obstacle_limit(const struct engine *engine, uint32_t uid, const enum limit 
 	uint32_t names, uint32_t leases, struct obstacle *found)
 {
 	const struct limits *set = &engine->settings.limits;
-	const struct tree_node *node = tree_find(&engine->users, &uid);
+	const struct user *known = user_find(engine, uid);
 	const struct user nobody = {.uid = uid};
-	const struct user *user = node ? container_of(node, const struct user, by_uid) : &nobody;
+	const struct user *user = known ? known : &nobody;
 
 	*found = (struct obstacle){.kind = OBSTACLE_LIMIT};
 	for (; *limits != LIMITS; limits++) {
