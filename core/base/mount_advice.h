@@ -8,8 +8,9 @@
 	"a container needs --device /dev/fuse --cap-add SYS_ADMIN --security-opt "                 \
 	"apparmor=unconfined, or privileged: true in Kubernetes"
 
+/* This and ADVICE_MTAB mark a command as wrap.h explains, so use them only in a format. */
 #define ADVICE_DEVICE                                                                              \
-	ADVICE_CONTAINER "; outside a container, run as root: modprobe fuse && chmod 666 /dev/fuse"
+	ADVICE_CONTAINER "; outside a container, run as root:\tmodprobe fuse && chmod 666 /dev/fuse"
 
 /* Advice for when no_new_privs is set, which makes the kernel ignore the setuid bit of fusermount3. */
 #define ADVICE_PRIVILEGES                                                                          \
@@ -19,7 +20,7 @@
  * minimal root file system lacks it. */
 #define MTAB "/etc/mtab"
 #define MTAB_MISSING "fusermount3 cannot unmount for a user without " MTAB
-#define ADVICE_MTAB "run as root: ln -s ../proc/self/mounts " MTAB
+#define ADVICE_MTAB "run as root:\tln -s ../proc/self/mounts " MTAB
 
 /* Advice for when AppArmor confines fusermount3. The folders are those that profiles/apparmor.d/fusermount3 in AppArmor's
  * source allows. It knows a home only below /home, and so not Jenkins's. Ubuntu has that profile since 25.04. */

@@ -36,7 +36,7 @@ static int other_use(struct host *host, struct journal *other)
 			"%s now has the log of another mount, so no lock is granted; "
 			"mounting again uses that log, and loses this mount's locks, leases, freezes, declarations, watches and files; "
 			"to keep them, put the directory back; "
-			"if a file system was mounted over it: umount -l %s",
+			"if a file system was mounted over it:\tumount -l %s",
 			path, word_quote((char[WORD_QUOTED]){0}, path));
 		return EEXIST;
 	}

@@ -205,7 +205,7 @@ int options_parse(struct options *options, int argc, char **argv)
 		}
 	}
 	if (argc - optind < 1 || argc - optind > 2) {
-		message(LOG_ERR, "%s; usage: loktfs [-f] [-d] [-o OPTIONS] [SOURCE] MOUNTPOINT",
+		message(LOG_ERR, "%s; usage:\tloktfs [-f] [-d] [-o OPTIONS] [SOURCE] MOUNTPOINT",
 			argc == optind ? "missing MOUNTPOINT" : "too many arguments");
 		return OPTIONS_USAGE;
 	}

@@ -144,17 +144,21 @@ static bool socket_device(int dir, char device[DEVICE])
 	return *device;
 }
 
+#define STILL_IN_USE                                                                               \
+	"cannot mount at %s: the previous mount is still in use by %s; "                           \
+	"end them, or stop the daemon of that mount"
+
 /* Explains why a mount at `mountpoint` is refused while the daemon of the previous mount there still runs. The message
  * says where that mount is now, or else which processes still use it. */
 static void remains_say(int dir, const char *mountpoint, int pid)
 {
-	char device[DEVICE], at[PATH_MAX], users[SAMPLE_TEXT], stop[32] = "";
+	char device[DEVICE], at[PATH_MAX], users[SAMPLE_TEXT];
 	struct sample found = {0};
 
 	if (socket_device(dir, device)) {
 		if (mountpoint_seen(getpid(), device, at)) {
 			message(LOG_ERR,
-				"cannot mount at %s: its daemon is still running, and is mounted at %s; end it with: %s -u %s",
+				"cannot mount at %s: its daemon is still running, and is mounted at %s; end it with:\t%s -u %s",
 				mountpoint, at, fusermount_find().command,
 				word_quote((char[WORD_QUOTED]){0}, at));
 			return;
@@ -165,11 +169,9 @@ static void remains_say(int dir, const char *mountpoint, int pid)
 		sample_add(&found, "processes that you cannot see");
 	sample_spell(&found, users);
 	if (pid > 0)
-		snprintf(stop, sizeof(stop), ": kill %d", pid);
-	message(LOG_ERR,
-		"cannot mount at %s: the previous mount is still in use by %s; "
-		"end them, or stop the daemon of that mount%s",
-		mountpoint, users, stop);
+		message(LOG_ERR, STILL_IN_USE ":\tkill %d", mountpoint, users, pid);
+	else
+		message(LOG_ERR, STILL_IN_USE, mountpoint, users);
 }
 
 void occupant_refuse(int dir, const char *path, const char *mountpoint)

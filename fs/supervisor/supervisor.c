@@ -153,7 +153,7 @@ static bool give_up(struct supervisor *supervisor)
 	}
 	message(LOG_CRIT,
 		"%s: the server keeps crashing, and requests get EIO; retrying with the log in %s "
-		"every %d s; restart it with: loktfs --upgrade %s; or unmount it with: %s -uz %s",
+		"every %d s; restart it with:\tloktfs --upgrade %s;\vor unmount it with:\t%s -uz %s",
 		supervisor->options->mountpoint, supervisor->options->state, RESTARTS_RARELY_S,
 		word, fusermount_find().command, word);
 	notify("STATUS=The server keeps crashing; see the system log");

@@ -1,12 +1,12 @@
 /* See message.h. */
 #include "message.h"
 
-#include <limits.h>
 #include <pthread.h>
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/ioctl.h>
 #include <syslog.h>
 #include <time.h>
@@ -17,8 +17,7 @@
 #include "thread.h"
 
 #define PREFIX "loktfs: "
-#define WRAPPED_MAX (8 * PATH_MAX) /* no message names that many paths */
-#define QUEUE_MAX 256              /* messages that wait to be written */
+#define QUEUE_MAX 256 /* messages that wait to be written */
 
 static bool background;
 
@@ -31,7 +30,7 @@ static struct {
 	unsigned first, count, dropped;
 	struct queued {
 		int priority;
-		char *text;
+		char *text, *marked;
 	} entries[QUEUE_MAX];
 } queue = {.mutex = PTHREAD_MUTEX_INITIALIZER, .emptied = PTHREAD_COND_INITIALIZER};
 
@@ -46,45 +45,46 @@ void message_limit_wait(uint64_t patience_ns)
 	queue.patience_ns = patience_ns;
 }
 
-__attribute__((format(printf, 2, 0))) static void wrapped_write(
-	size_t columns, const char *format, va_list args)
-{
-	char line[WRAPPED_MAX] = PREFIX;
-	struct text lines = {0};
-
-	vsnprintf(line + strlen(PREFIX), sizeof(line) - strlen(PREFIX), format, args);
-	message_wrap(&lines, line, columns, 0);
-	if (lines.failed)
-		fprintf(stderr, "%s\n", line);
-	else
-		fwrite(lines.data, 1, lines.len, stderr);
-	text_finish(&lines);
-}
-
-__attribute__((format(printf, 2, 0))) static void line_vwrite(
-	int priority, const char *format, va_list args)
+/* Returns false if standard error is no terminal with a size, or if there is no memory. */
+static bool wrapped_write(const char *marked)
 {
 	struct winsize size = {0};
+	struct text lines = {0};
 
+	if (ioctl(STDERR_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_col == 0)
+		return false;
+	text_put(&lines, PREFIX);
+	message_wrap(&lines, marked, size.ws_col, strlen(PREFIX), 0);
+	const bool complete = !lines.failed;
+
+	if (complete)
+		fwrite(lines.data, 1, lines.len, stderr);
+	text_finish(&lines);
+	return complete;
+}
+
+/* `format` has no marks. `marked` is the same message for a terminal, or NULL. */
+__attribute__((format(printf, 3, 0))) static void line_vwrite(
+	int priority, const char *marked, const char *format, va_list args)
+{
 	if (background) {
 		vsyslog(priority, format, args);
 	} else if (priority == LOG_INFO && isatty(STDERR_FILENO)) {
 		return;
-	} else if (ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0) {
-		wrapped_write(size.ws_col, format, args);
-	} else {
+	} else if (!marked || !wrapped_write(marked)) {
 		fputs(PREFIX, stderr);
 		vfprintf(stderr, format, args);
 		fputc('\n', stderr);
 	}
 }
 
-__attribute__((format(printf, 2, 3))) static void line_write(int priority, const char *format, ...)
+__attribute__((format(printf, 3, 4))) static void line_write(
+	int priority, const char *marked, const char *format, ...)
 {
 	va_list args;
 
 	va_start(args, format);
-	line_vwrite(priority, format, args);
+	line_vwrite(priority, marked, format, args);
 	va_end(args);
 }
 
@@ -98,10 +98,11 @@ static void *queue_write(void *context)
 
 		queue.dropped -= dropped;
 		pthread_mutex_unlock(&queue.mutex);
-		line_write(entry.priority, "%s", entry.text);
+		line_write(entry.priority, entry.marked, "%s", entry.text);
 		free(entry.text);
+		free(entry.marked);
 		if (dropped)
-			line_write(LOG_WARNING,
+			line_write(LOG_WARNING, NULL,
 				"%u messages were dropped: their destination did not take them in "
 				"time; check its disk",
 				dropped);
@@ -129,8 +130,8 @@ static void queue_await(void)
 }
 
 /* Returns false if there is no memory or no thread for the message. */
-__attribute__((format(printf, 2, 0))) static bool queue_add(
-	int priority, const char *format, va_list args)
+__attribute__((format(printf, 3, 0))) static bool queue_add(
+	int priority, const char *marked, const char *format, va_list args)
 {
 	char *text;
 
@@ -141,7 +142,7 @@ __attribute__((format(printf, 2, 0))) static bool queue_add(
 
 	if (running && queue.count < QUEUE_MAX) {
 		queue.entries[(queue.first + queue.count++) % QUEUE_MAX] =
-			(struct queued){priority, text};
+			(struct queued){priority, text, marked ? strdup(marked) : NULL};
 	} else {
 		queue.dropped += running;
 		free(text);
@@ -153,12 +154,20 @@ __attribute__((format(printf, 2, 0))) static bool queue_add(
 
 void message(int priority, const char *format, ...)
 {
-	va_list args, again;
+	const char *plain = marks_replace(strdupa(format), ' ');
+	va_list args;
 
 	va_start(args, format);
-	va_copy(again, args);
-	if (!queue.patience_ns || !queue_add(priority, format, args))
-		line_vwrite(priority, format, again);
-	va_end(again);
+	char *marked = background ? NULL : marked_format(format, args);
+
 	va_end(args);
+	va_start(args, format);
+	const bool queued = queue.patience_ns && queue_add(priority, marked, plain, args);
+
+	va_end(args);
+	va_start(args, format);
+	if (!queued)
+		line_vwrite(priority, marked, plain, args);
+	va_end(args);
+	free(marked);
 }

@@ -12,8 +12,8 @@ void message_to_syslog(void);
  * and not at all while that thread is late. Call it before other threads write messages. */
 void message_limit_wait(uint64_t patience_ns);
 
-/* `priority` is one of syslog(3)'s. The line says what is wrong and what to do; no newline. A narrow terminal gets it wrapped, as
- * in core/base/wrap.h. LOG_INFO is only for the record, so no terminal shows it. */
+/* `priority` is one of syslog(3)'s. The line says what is wrong and what to do; no newline. A narrow terminal gets it wrapped, and
+ * core/base/wrap.h says how `format` marks a command. LOG_INFO is only for the record, so no terminal shows it. */
 void message(int priority, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 #endif

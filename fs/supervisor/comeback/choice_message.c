@@ -16,7 +16,6 @@
 #include "notes_write.h"
 
 #define WHY 256
-#define STEPS (3 * WORD_QUOTED + 256)
 
 bool choice_message_options(
 	const struct options *options, const char *state, const struct text *saved)
@@ -101,28 +100,15 @@ void choice_message_abandoned(
 			*found->state.cluster ? "" : ", with other tokens and files", command);
 }
 
-/* Writes into `steps` the advice on how to mount with the earlier state directory `left` again. */
-static void way_back_write(
-	const struct options *options, const struct former_state *left, char steps[STEPS])
-{
-	static char words[3][WORD_QUOTED];
-	const char *unit = place_own_unit(options->mountpoint),
-		   *point = word_quote(words[0], options->mountpoint);
-
-	snprintf(steps, STEPS,
-		"to go back, run %s%s,%s and run as that directory's owner: lokt mount %s -o state=%s%s",
-		unit ? "systemctl stop loktfs@" : "lokt unmount ",
-		unit ? word_quote(words[1], unit) : point,
-		left->empty ? " mount the missing disk," : "", point,
-		word_quote(words[2], left->path),
-		unit ? "; if you have edited the unit, add that state= and any cluster's options to its OPTIONS instead"
-		     : "");
-}
+#define SERVICE_LEFT                                                                               \
+	"%s" WAS_SERVED "from %s%s, %s" NOW_USES "%s, and may lack the earlier locks and tokens; " \
+	"to go back, run %s%s,%s and run as that directory's owner:\tlokt mount %s -o state=%s"
 
 void choice_message_service_left(const struct options *options, struct choice_verdict verdict,
 	const struct candidate_dir *found)
 {
-	static char words[3][WORD_QUOTED], steps[STEPS];
+	static char words[4][WORD_QUOTED];
+	const char *unit = place_own_unit(options->mountpoint);
 	const struct former_state *left = verdict.left;
 	char why[WHY] = "but that directory is missing or empty";
 
@@ -132,12 +118,19 @@ void choice_message_service_left(const struct options *options, struct choice_ve
 		finding_write(found, why);
 	word_quote(words[0], options->mountpoint);
 	word_quote(words[1], left->path);
-	way_back_write(options, left, steps);
-	message(LOG_WARNING,
-		"%s" WAS_SERVED "from %s%s, %s" NOW_USES
-		"%s, and may lack the earlier locks and tokens; %s",
-		words[0], words[1], left->cluster ? " as a host of a cluster" : "", why,
-		word_quote(words[2], verdict.state), steps);
+	word_quote(words[2], verdict.state);
+	const char *role = left->cluster ? " as a host of a cluster" : "";
+	const char *disk = left->empty ? " mount the missing disk," : "";
+
+	if (unit)
+		message(LOG_WARNING,
+			SERVICE_LEFT
+			";\vif you have edited the unit, add that state= and any cluster's options to its OPTIONS instead",
+			words[0], words[1], role, why, words[2], "systemctl stop loktfs@",
+			word_quote(words[3], unit), disk, words[0], words[1]);
+	else
+		message(LOG_WARNING, SERVICE_LEFT, words[0], words[1], role, why, words[2],
+			"lokt unmount ", words[0], disk, words[0], words[1]);
 }
 
 static void alone_refuse(const struct options *options, const struct former_state *left)
@@ -171,7 +164,7 @@ void choice_message_absent(const struct options *options, const struct former_st
 	message(LOG_ERR,
 		"cannot mount at %s: its state directory %s %s, so locks that are still leased could be granted again; "
 		"if it is on a disk, mount that disk first, and if you have moved it, give its new place as state=. "
-		"To %s, add the other options and flags that you use to this: lokt mount %s -o %s",
+		"To %s, add the other options and flags that you use to this:\tlokt mount %s -o %s",
 		point, word_quote(words[1], left->path),
 		left->empty ? "is missing or empty"
 			    : "has another log than the last mount left there",
@@ -188,7 +181,7 @@ void choice_message_machine_unsure(
 	word_quote(words[0], options->mountpoint);
 	message(LOG_ERR,
 		"cannot tell whether the locks of %s are this machine's: they are from %s, in a shared folder; "
-		"to claim them: lokt mount %s -o state=%s; for separate locks: lokt mount %s -o state=%s",
+		"to claim them:\tlokt mount %s -o state=%s;\vfor separate locks:\tlokt mount %s -o state=%s",
 		words[0], found->mark.host, words[0], word_quote(words[1], found->state.path),
 		words[0], word_quote(words[2], fresh));
 }
@@ -208,7 +201,7 @@ void choice_message_neighbour(const struct options *options, const struct candid
 	message(LOG_WARNING,
 		"%s has its own locks at %s; "
 		"those of this machine are separate, unless both join a cluster (see lokt-cluster(7)); "
-		"if that was this machine, unmount and claim its locks: lokt mount %s -o state=%s",
+		"if that was this machine, unmount and claim its locks:\tlokt mount %s -o state=%s",
 		found->mark.host, words[0], words[0], word_quote(words[1], found->state.path));
 }
 

@@ -40,7 +40,8 @@ static const char *helper_advise(void)
 	return "check that the system's " HELPER " is setuid root; " ADVICE_CONTAINER;
 }
 
-/* Returns what to do after a mount has failed for that reason. mount(2) gives EACCES where AppArmor denies it. */
+/* Returns what to do after a mount has failed for that reason, or NULL if /dev/fuse cannot be opened.
+ * mount(2) gives EACCES where AppArmor denies it. */
 static const char *failure_advise(const char *mountpoint, const char *reason)
 {
 	const int device = open("/dev/fuse", O_RDWR | O_CLOEXEC);
@@ -51,7 +52,7 @@ static const char *failure_advise(const char *mountpoint, const char *reason)
 	if (prctl(PR_CAPBSET_READ, CAP_SYS_ADMIN, 0, 0, 0) == 0)
 		return "loktfs lacks CAP_SYS_ADMIN; " ADVICE_CONTAINER;
 	if (device < 0)
-		return ADVICE_DEVICE;
+		return NULL;
 	if (geteuid() != 0 && prctl(PR_GET_NO_NEW_PRIVS, 0, 0, 0, 0) == 1)
 		return "no_new_privs is set, so " HELPER " has no rights; " ADVICE_PRIVILEGES;
 	if (geteuid() != 0 && is_immutable(mountpoint))
@@ -69,6 +70,16 @@ static const char *failure_advise(const char *mountpoint, const char *reason)
 	if (strstr(reason, "user_allow_other"))
 		return "mount as root, or ask root to add user_allow_other to /etc/fuse.conf";
 	return "mount as root, or for a private mount use a local directory that you own";
+}
+
+static void failure_say(const char *mountpoint, const char *reason)
+{
+	const char *advice = failure_advise(mountpoint, reason);
+
+	if (advice)
+		message(LOG_ERR, "cannot mount at %s: %s; %s", mountpoint, reason, advice);
+	else
+		message(LOG_ERR, "cannot mount at %s: %s; " ADVICE_DEVICE, mountpoint, reason);
 }
 
 /* Mounts, and collects in `said` what fusermount3 writes to standard error. libfuse does not report its reason. */
@@ -114,8 +125,7 @@ int mount_open(const struct options *options, char identity[MOUNT_TEXT])
 
 		if (!*reason)
 			reason = libfuse_error();
-		message(LOG_ERR, "cannot mount at %s: %s; %s", options->mountpoint, reason,
-			failure_advise(options->mountpoint, reason));
+		failure_say(options->mountpoint, reason);
 		return -1;
 	}
 	if (*said)

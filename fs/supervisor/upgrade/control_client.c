@@ -184,7 +184,7 @@ int control_upgrade(const struct options *options)
 	else if (outcome.stale)
 		message(LOG_ERR,
 			"%s runs the new program with its old options: a reload cannot change "
-			"OPTIONS; run: lokt unmount %s && lokt mount %s",
+			"OPTIONS; run:\tlokt unmount %s && lokt mount %s",
 			options->mountpoint, word_quote(point, options->mountpoint), point);
 	return err == 0 && !*outcome.answer && !outcome.stale ? EXIT_SUCCESS : EXIT_FAILURE;
 }

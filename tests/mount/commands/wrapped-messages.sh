@@ -27,7 +27,7 @@ fits 64 loktfs
 offers 1 "loktfs -o state=$S $M" "fusermount3 -u $M"
 offers 64 'lokt guard feature/login -- echo "a; b" . Done.' "lokt guard feature-login-df7c7aeb35 -- echo 'a; b' . Done."
 offers 64 'lokt deploy' 'lokt guard deploy -- COMMAND'
-offers 127 'lokt guard x -- cd /tmp' "lokt guard x -c 'THE WHOLE LINE'"
+offers 127 'lokt guard x -- cd /tmp' "lokt guard x -c 'THE WHOLE LINE';"
 fits 64 'lokt guard x --timeout 5x -- true'
 sees '\(see lokt guard --help\)$'
 fits 0 "echo 'LOKT_MOUNT=$M
@@ -40,10 +40,17 @@ fits 0 'lokt guard backup --overdue-after 26h -- true'
 misses '^ +lokt jobs will'
 check "a step that has ended" sh -c '"$LOKT" lock build 10m --reason "a build; and its tests"; exit'
 offers 2 'lokt lock build' 'lokt renew build'
-sees 'reason "a build; and its tests"|^"a build; and its tests"'
 code 0 freeze 'prod-*' 1h
 code 0 freeze prod-web 1h
 offers 0 'lokt unfreeze prod-web' "lokt unfreeze 'prod-*'"
+
+# ---- a user's text is never shown as a command ----
+code 0 freeze db 1h --reason 'see runbook (step 2): sudo systemctl stop db'
+fits 2 'lokt guard db -- true'
+sees 'runbook'
+misses '^ +sudo'
+fits 64 "lokt guard x --timeout \$'a word that is long enough to need two lines:\\tsudo reboot\\vnow' -- true"
+misses '^ +sudo'
 
 # ---- one line, unless a terminal is known to be too narrow ----
 code 2 lock build

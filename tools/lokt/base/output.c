@@ -15,6 +15,7 @@
 #include "core/base/utf8.h"
 #include "core/base/word.h"
 #include "core/base/wrap.h"
+#include "str.h"
 
 #define WIDTH_DEFAULT 80
 
@@ -22,18 +23,24 @@ static const char *advised_mount;
 static bool prints_json;
 static int lost_errno; /* why a flush of standard output has failed; 0 if none has */
 
-void text_clean(char *text)
+/* Cleans as text_clean() does, but leaves the control characters in `kept`. */
+static void text_clean_but(char *text, const char *kept)
 {
 	for (const char *from = text, *end = text; *from; from = end) {
 		const int32_t code = utf8_next(&end);
 
-		if ((code >= 0x20 && code < 0x7f) || letter_is_safe(code))
+		if ((code >= 0x20 && code < 0x7f) || letter_is_safe(code) || strchr(kept, *from))
 			while (from < end)
 				*text++ = *from++;
 		else
 			*text++ = '?';
 	}
 	*text = '\0';
+}
+
+void text_clean(char *text)
+{
+	text_clean_but(text, "");
 }
 
 void text_append(char *text, size_t room, const char *format, ...)
@@ -72,37 +79,62 @@ bool text_append_words(char *text, size_t room, char *const *words)
 	return true;
 }
 
-void message_print(FILE *stream, size_t indent, const char *message)
+static size_t terminal_columns(FILE *stream)
 {
 	struct winsize size = {0};
-	struct text lines = {0};
 	const int earlier = errno;
 
 	ioctl(fileno(stream), TIOCGWINSZ, &size);
 	errno = earlier;
-	message_wrap(&lines, message, size.ws_col, indent);
+	return size.ws_col;
+}
+
+static void marked_print(FILE *stream, char *marked, size_t columns, size_t used, size_t indent)
+{
+	struct text lines = {0};
+
+	message_wrap(&lines, marked, columns, used, indent);
 	if (lines.failed)
-		fprintf(stream, "%s\n", message);
+		fprintf(stream, "%s\n", marks_replace(marked, ' '));
 	else
 		fwrite(lines.data, 1, lines.len, stream);
 	text_finish(&lines);
 }
 
-/* Returns the formatted text after `prefix`, cleaned. The caller frees it. Returns NULL, after a message, if memory runs out. */
+void wrapped_print(FILE *stream, const char *line, size_t width, size_t used, size_t indent)
+{
+	char *marked = width > 0 ? strdup(line) : NULL;
+
+	if (!marked) {
+		fprintf(stream, "%s\n", line);
+		return;
+	}
+	offers_mark(marks_replace(marked, ' '));
+	marked_print(stream, marked, width, used, indent);
+	free(marked);
+}
+
+void message_print(FILE *stream, size_t indent, const char *message)
+{
+	wrapped_print(stream, message, terminal_columns(stream), indent, indent);
+}
+
+/* Returns the formatted text after `prefix`, cleaned, with its marks. The caller frees it. Returns NULL, after a message, if
+ * memory runs out. */
 __attribute__((format(printf, 2, 0))) static char *message_format(
 	const char *prefix, const char *format, va_list args)
 {
-	char *text, *message = NULL;
+	char *text = marked_format(format, args), *message = NULL;
 
-	if (vasprintf(&text, format, args) >= 0) {
-		if (asprintf(&message, "%s%s", prefix, text) < 0)
-			message = NULL;
-		free(text);
-	}
-	if (message)
-		text_clean(message);
-	else
+	if (text && asprintf(&message, "%s%s", prefix, text) < 0)
+		message = NULL;
+	free(text);
+	if (message) {
+		offers_mark(message);
+		text_clean_but(message, MARKS);
+	} else {
 		fputs("lokt: out of memory\n", stderr);
+	}
 	return message;
 }
 
@@ -116,7 +148,7 @@ void say(const char *format, ...)
 
 	va_end(args);
 	if (message)
-		message_print(stderr, 0, message);
+		marked_print(stderr, message, terminal_columns(stderr), 0, 0);
 	free(message);
 }
 
@@ -129,7 +161,7 @@ void say_result(const char *format, ...)
 
 	va_end(args);
 	if (message)
-		puts(message);
+		puts(marks_replace(message, ' '));
 	free(message);
 }
 
@@ -158,6 +190,18 @@ const char *advice_lokt(void)
 	return words;
 }
 
+/* Returns `advice` with advice_lokt() for the "lokt" at `offset`. It offers the same commands. */
+static const char *advice_adapt(const char *advice, int offset)
+{
+	char *marked = marks_replace(strdupa(advice), '?'), *adapted;
+
+	offers_mark(marked);
+	if (asprintf(&adapted, "%.*s%s%s", offset, marked, advice_lokt(),
+		    marked + offset + strlen("lokt")) < 0)
+		adapted = NULL;
+	return offer_keep(memory_require(adapted));
+}
+
 void advice_copy(char *out, size_t room, const char *advice)
 {
 	const char *at = strncmp(advice, "lokt ", 5) == 0 ? advice : strstr(advice, " lokt ");
@@ -166,8 +210,7 @@ void advice_copy(char *out, size_t room, const char *advice)
 	if (at && *at == ' ')
 		at++;
 	if (!at || strncmp(at, "lokt mount", 10) == 0 ||
-		!text_append_whole(out, room, "%.*s%s%s", (int)(at - advice), advice, advice_lokt(),
-			at + strlen("lokt")))
+		!text_append_whole(out, room, "%s", advice_adapt(advice, (int)(at - advice))))
 		text_append(out, room, "%s", advice);
 }
 

@@ -31,11 +31,15 @@ bool text_append_whole(char *text, size_t room, const char *format, ...)
 /* Appends the NULL-terminated `words` as a shell reads them, each after a blank. Returns false if they do not all fit. */
 bool text_append_words(char *text, size_t room, char *const *words);
 
-/* Prints a message that is safe to print, and a newline. It wraps the message if `stream` is a terminal that is too narrow for
- * it. core/base/wrap.h explains `indent`, and how a message offers a command. */
+/* Prints a line that is safe to print, and a newline, as message_wrap() in core/base/wrap.h lays it out. Its only marks are those
+ * of offer() in str.h. */
+void wrapped_print(FILE *stream, const char *line, size_t width, size_t used, size_t indent);
+
+/* Prints as wrapped_print() does, for the width of `stream` if that is a terminal. The caller has printed `indent` columns. */
 void message_print(FILE *stream, size_t indent, const char *message);
 
-/* Cleans a message, and prints it after "lokt: " to standard error, as message_print() does. */
+/* Cleans a message, and prints it after "lokt: " to standard error. A narrow terminal gets it wrapped. To offer a command, mark
+ * it in `format` as core/base/wrap.h explains, or pass the result of offer() as an argument. */
 void say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /* Cleans a sentence that reports what a command has done, and prints it to standard output. It stays one line even on a narrow

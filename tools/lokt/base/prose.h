@@ -5,8 +5,11 @@
 /* Prints like printf(3), but on a terminal it wraps long lines between words. It holds a line back until the newline, so
  * finish each line before printing by other means.
  *
- * Continuation lines are indented by four columns. After a leading keyword, as in "  held    by ada", they line up with the
- * text behind the keyword. The text must be safe to print, and contain no escape sequences. */
+ * Continuation lines are indented by four columns. The text must be safe to print, and contain no escape sequences. To offer a
+ * command, pass the result of offer() as an argument. */
 void prose(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
+/* Begins a line with `head`, such as "  held    ", and goes on like prose(). Continuation lines begin where `head` ends. */
+void prose_item(const char *head, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 #endif

@@ -12,6 +12,16 @@ void *memory_require(void *memory) __attribute__((returns_nonnull));
 /* Formats like printf(3), and returns the result as a string that lasts until str_release(). */
 const char *str(const char *format, ...) __attribute__((format(printf, 1, 2), returns_nonnull));
 
+/* Like str(), for a part of a message that offers a command. `format` has the marks of core/base/wrap.h, and the result has
+ * blanks for them, so it is fit for JSON or a file. A message or prose() that contains the whole result gets the marks back. */
+const char *offer(const char *format, ...) __attribute__((format(printf, 1, 2), returns_nonnull));
+
+/* Like offer(), for a text that is formatted already. Takes ownership of `marked`, which comes from malloc(3). */
+const char *offer_keep(char *marked);
+
+/* Restores the marks in each result of offer() that `text` contains. Any thread may call this, but it finds only its own. */
+void offers_mark(char *text);
+
 /* Returns the formatted text if the condition is true, or else "". */
 #define str_if(condition, ...) ((condition) ? str(__VA_ARGS__) : "")
 

@@ -11,6 +11,7 @@
 #include "output.h"
 #include "prose.h"
 #include "statusline.h"
+#include "str.h"
 
 #define GAP 2
 #define OVERHANG_LEAST 20 /* a text up to this width stays in its row on any terminal */
@@ -275,7 +276,10 @@ static void row_spill(const struct table *table, size_t row, const size_t widths
 
 		if (widths[i] > 0 || !table->columns[i].spills || !text || !*text)
 			continue;
-		prose("%*s%s", begun ? 0 : (int)(widths[0] + GAP), begun ? "; " : "", text);
+		if (begun)
+			prose("; %s", text);
+		else
+			prose_item(str("%*s", (int)(widths[0] + GAP), ""), "%s", text);
 		begun = true;
 	}
 	if (begun)

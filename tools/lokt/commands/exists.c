@@ -94,7 +94,7 @@ static int free_await(const struct target *target, int64_t timeout_ms)
 		const int64_t waited_ms = monotonic_ms() - start_ms;
 
 		if (timeout_ms != DURATION_NONE && waited_ms >= timeout_ms) {
-			say("%s is still held after the timeout; to see why: %s why %s",
+			say("%s is still held after the timeout; to see why:\t%s why %s",
 				target->name, advice_lokt(), word_quote(word, target->name));
 			return CODE_HELD;
 		}

@@ -85,7 +85,7 @@ static void guess_say(const struct guess *guess, const char *word, char **rest)
 		return;
 	}
 	arguments_write(line, sizeof(line), guess, rest);
-	say("%s: lokt %s%s", why, guess->line, line);
+	say("%s:\tlokt %s%s", why, guess->line, line);
 }
 
 static const struct guess *guess_find(const char *word)

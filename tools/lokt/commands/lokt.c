@@ -271,13 +271,13 @@ static int command_refuse(const char *word, const char *flags, char *const *rest
 	if (near)
 		say("there is no command '%s'; the nearest is %s (see lokt --help)", word, near);
 	else if (next && command_find(next))
-		say("there is no command '%s'; the command comes first: lokt %s %s%s%s", word, next,
-			quoted, flags, arguments_text(rest + 1));
+		say("there is no command '%s'; the command comes first:\tlokt %s %s%s%s", word,
+			next, quoted, flags, arguments_text(rest + 1));
 	else if (*flags)
-		say("there is no command '%s' (see lokt --help); to run something under a lock: lokt guard NAME [flags] -- COMMAND [ARG…]",
+		say("there is no command '%s' (see lokt --help); to run something under a lock:\tlokt guard NAME [flags] -- COMMAND [ARG…]",
 			word);
 	else
-		say("there is no command '%s' (see lokt --help); to run something under a lock of that name: lokt guard %s%s",
+		say("there is no command '%s' (see lokt --help); to run something under a lock of that name:\tlokt guard %s%s",
 			word, quoted, job_text(rest));
 	return CODE_USAGE;
 }

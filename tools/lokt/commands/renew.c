@@ -39,7 +39,7 @@ static int renew_refuse(const struct wish *wish, int err)
 	} else if (err != EPERM && err != ENOENT && err != ESTALE) {
 		code = refusal_say(&wish->mount, DEED_LEASE, wish->names, err, 0);
 	} else if (!json_object(status, "holder")) {
-		say("nobody holds %s; take it with: %s lock %s%s", wish->names, advice_lokt(),
+		say("nobody holds %s; take it with:\t%s lock %s%s", wish->names, advice_lokt(),
 			wish->names, lease_terms_text(wish->ttl_ms, wish->label));
 		code = CODE_NOT_FOUND;
 	} else if (err != EPERM || !rival_say(&wish->mount, status, wish->label)) {

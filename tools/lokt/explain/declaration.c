@@ -27,11 +27,11 @@ void declaration_print(const cJSON *status, const char *indent)
 
 	if (!declared)
 		return;
-	prose("%srights  declared as %s for %s%s%s%s\n", indent, json_text(declared, "name"),
-		declared_takers(declared).text,
+	prose_item(str("%srights  ", indent), "declared as %s for %s%s%s%s\n",
+		json_text(declared, "name"), declared_takers(declared).text,
 		str_if(slots > 0, "; %" PRId64 " slot%s", slots, str_plural(slots)),
 		str_if(json_true(declared, "named"), "; named slots"),
 		str_if(overdue_ms > 0, "; overdue after %s", duration_text(overdue_ms)));
 	if (*json_text(declared, "description"))
-		prose("%sabout   %s\n", indent, json_text(declared, "description"));
+		prose_item(str("%sabout   ", indent), "%s\n", json_text(declared, "description"));
 }

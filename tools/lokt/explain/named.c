@@ -225,7 +225,7 @@ static const char *pool_text(const cJSON *pool, int64_t take)
 	const char *free = share_text(slots.free, slots.all);
 
 	if (slots.all == 0)
-		return str("a pool without slots; an admin can add one with: %s",
+		return offer("a pool without slots; an admin can add one with:\t%s",
 			named_declare_command(pool, str("%s.NAME", json_text(pool, "name"))));
 	if (slots.in_service < take)
 		return str("short of slots: %s in service%s",
@@ -374,8 +374,8 @@ const char *named_reason_text(const cJSON *status, const struct request *request
 	if (err == EINVAL && (!undeclared || *misfit_text(status, request)))
 		return misfit_text(status, request);
 	if (undeclared)
-		return str("%s; to list the slots: %s status %s", slot_text(status), advice_lokt(),
-			json_text(pool, "name"));
+		return offer("%s; to list the slots:\t%s status %s", slot_text(status),
+			advice_lokt(), json_text(pool, "name"));
 	if (freezes_last(status, request->ignore))
 		return "";
 	if (pool == status)
@@ -392,13 +392,14 @@ void named_print(const cJSON *status, const char *indent)
 	int width = 0;
 
 	if (pool && pool != status)
-		prose("%spool    %s, with these slots:\n", indent, json_text(pool, "name"));
+		prose_item(str("%spool    ", indent), "%s, with these slots:\n",
+			json_text(pool, "name"));
 	json_each(slot, pool, "slot_states")
 		width = MAX(width, (int)strlen(json_text(slot, "name")));
 	json_each(slot, pool, "slot_states") {
 		const char *text = str_join(", and ", held_text(pool, slot), out_text(pool, slot));
 
-		prose("%sslot    %-*s  %s\n", indent, width, json_text(slot, "name"),
+		prose_item(str("%sslot    ", indent), "%-*s  %s\n", width, json_text(slot, "name"),
 			*text ? text : "free");
 	}
 }

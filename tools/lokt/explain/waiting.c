@@ -140,11 +140,11 @@ static void notice_say(
 			name, text, caller.owner, place);
 	else if (waiting->deed == DEED_LEASE && !*request->owner)
 		say("%s is %s; waiting for your own lease%s; if another run has taken it, give each its own --owner; "
-		    "otherwise release it with: %s unlock %s",
+		    "otherwise release it with:\t%s unlock %s",
 			name, text, place, advice_lokt(), named_hold_name(own, name));
 	else
-		say("%s is %s; waiting for your own lease%s; release it with: %s unlock %s%s", name,
-			text, place, advice_lokt(), named_hold_name(own, name),
+		say("%s is %s; waiting for your own lease%s; release it with:\t%s unlock %s%s",
+			name, text, place, advice_lokt(), named_hold_name(own, name),
 			str_opt(" --owner ", request->owner));
 	if (waiting->deed == DEED_HOLD && fits_under_lease(request, own))
 		say("to run under that lease instead, give guard these flags: --under-lease --close --owner %s",

@@ -305,7 +305,7 @@ static bool nodes_claim(void)
 		if (board_claim(id) >= 0)
 			continue;
 		say("cannot start node %d: it already runs at http://localhost:%d; "
-		    "if it was killed, restart it in another node's page, or run: %s",
+		    "if it was killed, restart it in another node's page, or run:\t%s",
 			id, board->nodes[id].port, directory_command("stop"));
 		return false;
 	}

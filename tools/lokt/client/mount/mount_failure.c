@@ -74,7 +74,7 @@ void mount_failure_say(const struct mount *mount, int err)
 	} else if (err == EIO) {
 		word_quote(text, mount->root);
 		say("the mount at %s fails: its server keeps crashing (see the system log); "
-		    "restart it with: %s --upgrade %s; or unmount it with: %s -uz %s",
+		    "restart it with:\t%s --upgrade %s;\vor unmount it with:\t%s -uz %s",
 			mount->root, remount_program(mount->root), text, fusermount_find().command,
 			text);
 	} else if (*cause) {
@@ -84,7 +84,7 @@ void mount_failure_say(const struct mount *mount, int err)
 		    "(rootless Podman: --userns=keep-id, and no -u)",
 			mount->root);
 	} else if (err == EACCES) {
-		say("permission denied: %s was mounted without -o allow_other, so only its owner can use it, or you may not enter a parent directory; to start a lock service of your own: %s mount",
+		say("permission denied: %s was mounted without -o allow_other, so only its owner can use it, or you may not enter a parent directory; to start a lock service of your own:\t%s mount",
 			mount->root, remount_words("lokt", false));
 	} else if (err == ENOLCK) {
 		say("%s: " MOUNT_NO_VIEWS, mount->root);

@@ -119,7 +119,7 @@ const char *name_excess(const char *text)
 static bool name_refuse(const char *text)
 {
 	static const char *const hints[] = {
-		[MISNAME_TEXT] = "; to make one of it, write: ",
+		[MISNAME_TEXT] = "; to make one of it, write:",
 		[MISNAME_PATH] = "",
 		[MISNAME_PATTERN] = "; this takes no pattern, so name each lock",
 		[MISNAME_GROUP] = "; a + joins several names, and each of them must be valid",
@@ -134,7 +134,7 @@ static bool name_refuse(const char *text)
 			"a lock's name has 1 to %d of A-Z a-z 0-9 . _ -, and does not begin with . or -",
 			NAME_MAX_LEN);
 	say("'%s' is not a name: %s%s%s", text, fault, hints[name_classify(text)],
-		advice ? advice : "");
+		advice ? offer("\t%s", advice) : "");
 	return false;
 }
 

@@ -16,6 +16,7 @@
 #include "client/setup/mounts.h"
 #include "name.h"
 #include "base/output.h"
+#include "base/str.h"
 
 #define LINKS_MAX 40 /* symbolic links in a row, as in the kernel */
 
@@ -167,8 +168,8 @@ static int path_refuse(const char *text)
 	const char *hint = "", *name = "";
 
 	if (kind == TARGET_TEXT) {
-		hint = "; to make a name of it, write: ";
-		name = name_advise(text);
+		hint = "; to make a name of it, write:";
+		name = offer("\t%s", name_advise(text));
 	} else if (kind == TARGET_LOCK) {
 		hint = "; give the name alone: ";
 		name = meant.name;
@@ -284,14 +285,14 @@ bool target_redirect(const char *command, const char *text, const char *where)
 		return true;
 	word_quote(word, target.path);
 	if (strcmp(command, "unlock") == 0)
-		say("cannot unlock %s: a file has no lease, and only its holder can unlock it; to break the lock: "
+		say("cannot unlock %s: a file has no lease, and only its holder can unlock it; to break the lock:\t"
 		    "lokt unlock --force %s",
 			target.name, word);
 	else if (strcmp(command, "renew") == 0)
-		say("cannot renew %s: a lock on a file does not expire; to see its holder: lokt status %s",
+		say("cannot renew %s: a lock on a file does not expire; to see its holder:\tlokt status %s",
 			target.name, word);
 	else
-		say("cannot %s %s, because lokt %s takes a name like deploy; to lock the file: flock %s COMMAND",
+		say("cannot %s %s, because lokt %s takes a name like deploy; to lock the file:\tflock %s COMMAND",
 			command, target.name, command, word);
 	return true;
 }

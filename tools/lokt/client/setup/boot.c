@@ -11,6 +11,7 @@
 
 #include "base/json.h"
 #include "base/output.h"
+#include "base/str.h"
 #include "base/system.h"
 #include "mounts.h"
 #include "own_point.h"
@@ -144,9 +145,10 @@ void boot_cron_advise(char advice[REMOUNT_TEXT], const char *point)
 {
 	char self[PATH_MAX], known[PATH_MAX], words[2][WORD_QUOTED];
 
-	snprintf(advice, REMOUNT_TEXT, "add this line with crontab -e: @reboot %s mount %s",
-		word_quote(words[0], realpath("/proc/self/exe", self) ? self : "lokt"),
-		word_quote(words[1], own_point_spell(known, point)));
+	snprintf(advice, REMOUNT_TEXT, "%s",
+		offer("add this line with crontab -e:\t@reboot %s mount %s",
+			word_quote(words[0], realpath("/proc/self/exe", self) ? self : "lokt"),
+			word_quote(words[1], own_point_spell(known, point))));
 }
 
 bool boot_is_forgotten(char advice[REMOUNT_TEXT], const char *point, const cJSON *status)
@@ -158,9 +160,10 @@ bool boot_is_forgotten(char advice[REMOUNT_TEXT], const char *point, const cJSON
 		is_started_at_boot(&mounted))
 		return false;
 	if (systemd_runs())
-		snprintf(advice, REMOUNT_TEXT, "keep it with: %s mount --boot %s",
-			remount_words("lokt", mounted.owner == 0),
-			word_quote(word, own_point_spell(known, mounted.point)));
+		snprintf(advice, REMOUNT_TEXT, "%s",
+			offer("keep it with:\t%s mount --boot %s",
+				remount_words("lokt", mounted.owner == 0),
+				word_quote(word, own_point_spell(known, mounted.point))));
 	else
 		boot_cron_advise(advice, mounted.point);
 	return true;

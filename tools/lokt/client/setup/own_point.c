@@ -151,7 +151,7 @@ void own_point_advise(char *out, size_t room, const char *point)
 			lstat(wanted, &st) == 0 ? " --boot" : "");
 	else
 		own_linger_advise(line, sizeof(line), point);
-	text_append_whole(out, room, ", or move the mount: %s", line);
+	text_append_whole(out, room, "%s", offer(", or move the mount:\t%s", line));
 }
 
 /* A backup that failed inside the mount has only some of its folders, so leases/ is not required if the folder is named lokt.
@@ -174,6 +174,7 @@ void point_copy_advise(char *out, size_t room, const char *path)
 
 	word_quote(word, path);
 	snprintf(out, room, "rename it, and mount again");
-	text_append_whole(out, room, ": mv -T %s %s.copy && %s mount %s", word, word,
-		remount_words("lokt", false), word);
+	text_append_whole(out, room, "%s",
+		offer(":\tmv -T %s %s.copy && %s mount %s", word, word,
+			remount_words("lokt", false), word));
 }

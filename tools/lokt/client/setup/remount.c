@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/output.h"
+#include "base/str.h"
 #include "base/system.h"
 #include "mounts.h"
 #include "setup.h"
@@ -77,19 +78,20 @@ bool remount_needs_root(const char *path)
 	return errno == EACCES || (errno == EPERM && stat(dir, &st) == 0 && st.st_uid != geteuid());
 }
 
-/* Appends to `out` the command that starts the configured mount `setup`. */
+/* Appends to `out` a blank and the command that starts the configured mount `setup`. */
 static void setup_advise(char out[REMOUNT_TEXT], const struct setup *setup)
 {
 	char word[WORD_QUOTED];
 
 	if (setup->kind == SETUP_NOTED || setup->kind == SETUP_STATE)
-		text_append(out, REMOUNT_TEXT, "%s mount %s", remount_words("lokt", true),
-			word_quote(word, setup->point));
+		text_append(out, REMOUNT_TEXT, "%s",
+			offer("\t%s mount %s", remount_words("lokt", true),
+				word_quote(word, setup->point)));
 	else
-		text_append(out, REMOUNT_TEXT, "%s%s %s",
-			setup->needs_root && geteuid() != 0 ? "sudo " : "",
-			setup->kind == SETUP_FSTAB ? "mount" : "systemctl restart",
-			word_quote(word, setup->word));
+		text_append(out, REMOUNT_TEXT, "%s",
+			offer("\t%s%s %s", setup->needs_root && geteuid() != 0 ? "sudo " : "",
+				setup->kind == SETUP_FSTAB ? "mount" : "systemctl restart",
+				word_quote(word, setup->word)));
 }
 
 void remount_advise(char out[REMOUNT_TEXT], const char *path, bool dead)
@@ -99,20 +101,20 @@ void remount_advise(char out[REMOUNT_TEXT], const char *path, bool dead)
 	const char *ended;
 
 	if (path ? setup_find(&setup, path) : setup_find_default(&setup)) {
-		snprintf(out, REMOUNT_TEXT, "%s %s%s with: ", dead ? "restart" : "start",
+		snprintf(out, REMOUNT_TEXT, "%s %s%s with:", dead ? "restart" : "start",
 			path ? "it" : "the one at ", path ? "" : setup.point);
 		setup_advise(out, &setup);
 	} else if (!path && (ended = setup_ended_point())) {
 		const char *lokt = remount_words("lokt", false);
 
-		snprintf(out, REMOUNT_TEXT,
-			"your earlier mount at %s has kept its leases and freezes, and comes back with: %s mount %s; "
-			"or start an empty one with: %s mount",
-			ended, lokt, ended, lokt);
+		snprintf(out, REMOUNT_TEXT, "%s",
+			offer("your earlier mount at %s has kept its leases and freezes, and comes back with:\t%s mount %s;\v"
+			      "or start an empty one with:\t%s mount",
+				ended, lokt, ended, lokt));
 	} else {
-		snprintf(out, REMOUNT_TEXT, "%s with: %s mount%s%s",
-			dead ? "restart it" : "start one",
-			remount_words("lokt", path && remount_needs_root(setup.path)),
-			path ? " " : "", path ? word_quote(word, setup.path) : "");
+		snprintf(out, REMOUNT_TEXT, "%s",
+			offer("%s with:\t%s mount%s%s", dead ? "restart it" : "start one",
+				remount_words("lokt", path && remount_needs_root(setup.path)),
+				path ? " " : "", path ? word_quote(word, setup.path) : ""));
 	}
 }

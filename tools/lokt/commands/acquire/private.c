@@ -108,7 +108,7 @@ static void unread_warn(const char *point, int err)
 
 	if (!warned)
 		say("cannot read your own mount at %s, where a job may still hold the lock: %s; "
-		    "check it with: lokt doctor --mount %s",
+		    "check it with:\tlokt doctor --mount %s",
 			point, strerror(err), word_quote(word, point));
 	warned = true;
 }

@@ -310,7 +310,7 @@ static void stale_watch_say(
 	cJSON_Delete(records);
 	if (watched)
 		say("line %zu still has a watch from an earlier conversion, which would become overdue; "
-		    "remove it after you install this crontab: %s",
+		    "remove it after you install this crontab:\t%s",
 			number, cron_forget_command(name, &line->variables));
 }
 

@@ -147,9 +147,9 @@ int cron_main(int argc, char **argv)
 		return args_refuse(&args, "it takes one FILE at most");
 	if (args.noperands == 0 && isatty(STDIN_FILENO)) {
 		fprintf(stderr, "usage: lokt cron %s\n", args.synopsis);
-		return args_refuse(&args,
-			"missing FILE; for your own crontab, run: crontab -l | lokt cron%s",
-			str_if(undo, " --undo"));
+		return args_refuse(&args, "%s",
+			offer("missing FILE; for your own crontab, run:\tcrontab -l | lokt cron%s",
+				str_if(undo, " --undo")));
 	}
 	return input_convert(&args, undo, system);
 }

@@ -21,8 +21,8 @@ static const char *line_undo(struct cron_line *line)
 
 	if (guarded_command_parse(&guarded, line->command)) {
 		line->command = guarded.command;
-		return str(
-			"is restored%s; if the job has run, remove its watch after you install this crontab: %s",
+		return offer(
+			"is restored%s; if the job has run, remove its watch after you install this crontab:\t%s",
 			str_if(line->manager, ", but if %s adds guard, remove it there too",
 				line->manager),
 			cron_forget_command(guarded.name, &line->variables));

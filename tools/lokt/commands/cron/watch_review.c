@@ -85,7 +85,7 @@ static void line_review(
 			number);
 	if (!guarded->shared && job_kills_predecessor(guarded->command))
 		say("line %zu begins by killing its previous run, which guard prevents while that run hangs; "
-		    "put its original command back, install the crontab, and then remove its watch: %s",
+		    "put its original command back, install the crontab, and then remove its watch:\t%s",
 			number, cron_forget_command(guarded->name, &line->variables));
 }
 

@@ -17,7 +17,7 @@ static void steps_say(const struct lock_view *lock)
 {
 	const char *lokt = advice_lokt(), *name = lock->name;
 
-	say("to empty %s, run: %s freeze %s 1d --label " LABEL " && %s wait %s", name, lokt, name,
+	say("to empty %s, run:\t%s freeze %s 1d --label " LABEL " && %s wait %s", name, lokt, name,
 		lokt, name);
 	say("that lets running jobs finish, and refuses new and waiting ones; "
 	    "a waiter with --wait stays, and its user must end it");
@@ -27,7 +27,7 @@ static void steps_say(const struct lock_view *lock)
 		say("%s (%s) waits for the thaw of %s", who_text(&waiter), process_text(&waiter),
 			name);
 	}
-	say("then repeat this command, and run: %s unfreeze %s --label " LABEL, lokt, name);
+	say("then repeat this command, and run:\t%s unfreeze %s --label " LABEL, lokt, name);
 }
 
 /* Returns true if a declaration of `pattern` would apply to `lock`. It would not if a more specific declaration already

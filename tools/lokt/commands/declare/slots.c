@@ -18,7 +18,7 @@ static bool is_pool(const cJSON *jobs, const char *name)
 static void restriction_say(const cJSON *pool, const char *slot)
 {
 	say("%s is out of service, because it does not admit everybody whom %s admits; "
-	    "to put it into service: %s",
+	    "to put it into service:\t%s",
 		slot, json_text(pool, "name"), named_declare_command(pool, slot));
 }
 
@@ -36,7 +36,7 @@ static void blocked_say(const cJSON *jobs, const char *pool)
 	}
 	if (*list)
 		say("these watched jobs can no longer run, because their locks are no slots of %s: %s; "
-		    "rename those locks, or undo this with: %s declare %s --slots none",
+		    "rename those locks, or undo this with:\t%s declare %s --slots none",
 			pool, list, advice_lokt(), pool);
 }
 
@@ -49,7 +49,7 @@ static void pool_say(const cJSON *pool, const cJSON *jobs, bool is_new)
 	if (is_new && *list)
 		say("these declarations are now the slots of %s: %s", name, list);
 	else if (is_new)
-		say("%s has no slots yet; add each with: %s", name,
+		say("%s has no slots yet; add each with:\t%s", name,
 			named_declare_command(pool, str("%s.NAME", name)));
 	json_each(slot, pool, "slot_states")
 		if (json_is(slot, "out", "restricted"))

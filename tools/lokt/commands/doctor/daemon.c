@@ -17,6 +17,7 @@
 #include "client/setup/mounts.h"
 #include "client/proc/process.h"
 #include "base/spelling.h"
+#include "base/str.h"
 #include "client/mount/timed_call.h"
 #include "client/setup/remount.h"
 
@@ -105,9 +106,9 @@ static void parts_find(const char *root, struct part *server, struct part *super
 /* Why it may be that a process does nothing. False: it does. */
 static bool part_hangs(struct doctor *doctor, const struct part *part)
 {
-	char todo[64];
+	/* The blank before the command is printed with the finding. */
+	const char *todo = offer("\tkill -CONT %d", (int)part->pid) + 1;
 
-	snprintf(todo, sizeof(todo), "kill -CONT %d", (int)part->pid);
 	if (strchr("Tt", part->state))
 		doctor_add(doctor, LEVEL_FAIL, part->about, todo, "it is pid %d, and stopped",
 			(int)part->pid);
@@ -221,11 +222,12 @@ static void upgrade_advise(
 
 	word_quote(program_word, program ? program : "");
 	word_quote(root_word, root);
-	if (snprintf(todo, FINDING_TEXT, "%supgrade it with: %s%s --upgrade %s", first,
-		    program && foreign ? "sudo " : "", program ? program_word : usual,
-		    root_word) >= FINDING_TEXT)
-		snprintf(todo, FINDING_TEXT, "%supgrade it with: %s --upgrade MOUNTPOINT", first,
-			usual);
+	if (snprintf(todo, FINDING_TEXT, "%s",
+		    offer("%supgrade it with:\t%s%s --upgrade %s", first,
+			    program && foreign ? "sudo " : "", program ? program_word : usual,
+			    root_word)) >= FINDING_TEXT)
+		snprintf(todo, FINDING_TEXT, "%s",
+			offer("%supgrade it with:\t%s --upgrade MOUNTPOINT", first, usual));
 }
 
 /* Returns true if the daemon has a later version than this lokt, or a later commit of the same version. */

@@ -10,6 +10,7 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "base/moment.h"
+#include "base/str.h"
 
 #define CLOCK_OFF_MS 2000
 #define EXPIRY_SOON_MS (14LL * 24 * 3600 * 1000)
@@ -166,10 +167,10 @@ static void history_check(struct doctor *doctor, const cJSON *cluster)
 			name);
 		return;
 	}
-	snprintf(todo, sizeof(todo),
-		"mount it with this loktfs until this warning is gone; "
-		"if it is unused, delete it: etcdctl del --prefix lokt/%s/ && etcdctl del lokt/@checkpoints/%s",
-		name, name);
+	snprintf(todo, sizeof(todo), "%s",
+		offer("mount it with this loktfs until this warning is gone; "
+		      "if it is unused, delete it:\tetcdctl del --prefix lokt/%s/ && etcdctl del lokt/@checkpoints/%s",
+			name, name));
 	doctor_add(doctor, LEVEL_WARN, "history", todo,
 		"the cluster %s of an older loktfs needs etcd's history from revision %" PRId64
 		" on, so etcd %s",

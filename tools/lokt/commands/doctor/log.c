@@ -16,6 +16,7 @@
 #include "base/json.h"
 #include "base/lines.h"
 #include "base/moment.h"
+#include "base/str.h"
 #include "client/log/seal.h"
 #include "client/mount/timed_call.h"
 #include "probe.h"
@@ -117,12 +118,12 @@ static void head_check(struct doctor *doctor, const cJSON *log, const char *line
 	int64_t seq = json_int(log, "seq", -1);
 
 	if (!seal_check(line, strlen(line), prev, h))
-		doctor_add(doctor, LEVEL_FAIL, "log", "for details: lokt audit verify",
+		doctor_add(doctor, LEVEL_FAIL, "log", offer("for details:\tlokt audit verify"),
 			"the last line of the log (%" PRId64
 			") was changed: its hash does not match",
 			seq);
 	else if (strcmp(h, json_text(log, "h")) != 0)
-		doctor_add(doctor, LEVEL_FAIL, "log", "for details: lokt audit verify",
+		doctor_add(doctor, LEVEL_FAIL, "log", offer("for details:\tlokt audit verify"),
 			"line %" PRId64 " of the log is not the one that status.json names", seq);
 	else
 		doctor_add(
@@ -184,7 +185,7 @@ void log_check(struct doctor *doctor)
 		doctor_add(doctor, LEVEL_WARN, "log", "check the disk of its state directory",
 			"this host's copy of the audit log lacks the latest line");
 	} else {
-		doctor_add(doctor, LEVEL_FAIL, "log", "for details: lokt audit verify",
+		doctor_add(doctor, LEVEL_FAIL, "log", offer("for details:\tlokt audit verify"),
 			"audit.jsonl lacks the line that status.json names: %s", strerror(errno));
 	}
 	if (!cluster) { /* cluster_check() covers both */

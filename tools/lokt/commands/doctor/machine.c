@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/json.h"
+#include "base/str.h"
 #include "base/system.h"
 #include "client/setup/mounts.h"
 #include "core/base/mount_advice.h"
@@ -41,7 +42,7 @@ static void device_check(struct doctor *doctor)
 	const bool sandboxed = err == EACCES && access("/dev/fuse", R_OK | W_OK) == 0;
 
 	doctor_add(doctor, unless_mounted(doctor), "fuse",
-		sandboxed ? "mount outside this sandbox" : ADVICE_DEVICE, "/dev/fuse: %s",
+		sandboxed ? "mount outside this sandbox" : offer(ADVICE_DEVICE), "/dev/fuse: %s",
 		strerror(err));
 }
 
@@ -86,7 +87,7 @@ static void helper_check(struct doctor *doctor)
 					: "install the package fuse3",
 			"%.200s is not setuid root", helper.path);
 	else if (!root && access(MTAB, F_OK) != 0)
-		doctor_add(doctor, LEVEL_WARN, "fusermount3", ADVICE_MTAB, MTAB_MISSING);
+		doctor_add(doctor, LEVEL_WARN, "fusermount3", offer(ADVICE_MTAB), MTAB_MISSING);
 	else
 		doctor_add(doctor, LEVEL_OK, "fusermount3", "", "%.200s", helper.path);
 }
@@ -179,7 +180,8 @@ static void background_check(struct doctor *doctor)
 		doctor_add(doctor, LEVEL_OK, "background", "", "max_user_bgreq is %ld", limit);
 	else
 		doctor_add(doctor, LEVEL_WARN, "background",
-			"as root: echo 65535 >" FUSE_PARAMETERS "max_user_bgreq, or mount as root",
+			offer("as root:\techo 65535 >" FUSE_PARAMETERS
+			      "max_user_bgreq,\vor mount as root"),
 			"max_user_bgreq is %ld: with more requests at once, a release may "
 			"come late",
 			limit);

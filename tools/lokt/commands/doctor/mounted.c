@@ -12,6 +12,7 @@
 #include "client/setup/boot.h"
 #include "client/setup/mounts.h"
 #include "base/output.h"
+#include "base/str.h"
 #include "client/setup/own_point.h"
 #include "client/proc/process.h"
 #include "client/records.h"
@@ -122,10 +123,10 @@ static void answer_refused(struct doctor *doctor, int err)
 	} else if (err == EIO) {
 		word_quote(word, root);
 		strcpy(todo, "see the system log");
-		text_append_whole(todo, sizeof(todo), "; restart it with: %s --upgrade %s",
-			remount_program(root), word);
-		text_append_whole(todo, sizeof(todo), "; or unmount it with: %s -uz %s",
-			fusermount_find().command, word);
+		text_append_whole(todo, sizeof(todo), "%s",
+			offer("; restart it with:\t%s --upgrade %s", remount_program(root), word));
+		text_append_whole(todo, sizeof(todo), "%s",
+			offer("; or unmount it with:\t%s -uz %s", fusermount_find().command, word));
 		doctor_add(doctor, LEVEL_FAIL, "answer", todo,
 			"%.200s fails: its server keeps crashing", root);
 	} else if (*cause) {
@@ -200,7 +201,7 @@ static void boot_check(struct doctor *doctor)
 	cJSON *records = records_read(&doctor->mount, NULL);
 
 	if (!text_append_whole(todo, sizeof(todo), "%s", advice))
-		strcpy(todo, "to mount it at boot: lokt mount --boot");
+		strcpy(todo, offer("to mount it at boot:\tlokt mount --boot"));
 	if (records_count_watches(records) > 0)
 		doctor_add(doctor, LEVEL_WARN, "boot", todo, BOOT_FORGOTTEN);
 	cJSON_Delete(records);

@@ -49,14 +49,14 @@ static void break_append(
 	char suffix[32], path[PATH_MAX], word[WORD_QUOTED];
 
 	snprintf(suffix, sizeof(suffix), "@token=%" PRId64, json_int(holder, "token", 0));
-	if (!text_append_whole(todo, FINDING_TEXT,
-		    "if it is stuck, its user or an admin can break it: lokt unlock --force %s "
-		    "--token %" PRId64,
-		    name, party_of(holder).token) ||
+	if (!text_append_whole(todo, FINDING_TEXT, "%s",
+		    offer("if it is stuck, its user or an admin can break it:\tlokt unlock --force %s "
+			  "--token %" PRId64,
+			    name, party_of(holder).token)) ||
 		mount_entry(mount, "locks", name, suffix, path) != 0)
 		return;
 	word_quote(word, path);
-	text_append_whole(todo, FINDING_TEXT, ", or rm %s", word);
+	text_append_whole(todo, FINDING_TEXT, "%s", offer(", or\trm %s", word));
 }
 
 /* One line for a hold that is odd. */
@@ -71,7 +71,8 @@ static void hold_note(struct doctor *doctor, const char *name, const cJSON *hold
 	free(command);
 	word_quote(word, name);
 	if (spelling_is_path(name))
-		text_append_whole(todo, sizeof(todo), "for details: lokt why %s", word);
+		text_append_whole(
+			todo, sizeof(todo), "%s", offer("for details:\tlokt why %s", word));
 	else if (*party_of(holder).call)
 		text_append(todo, sizeof(todo),
 			"if it is stuck, end the process that has the file open");
@@ -108,8 +109,9 @@ static void holders_check(struct doctor *doctor)
 		}
 	}
 	if (odd > EACH)
-		doctor_add(doctor, LEVEL_NOTE, "holders", "to list all of them: lokt status",
-			"%d more like these", odd - EACH);
+		doctor_add(doctor, LEVEL_NOTE, "holders",
+			offer("to list all of them:\tlokt status"), "%d more like these",
+			odd - EACH);
 	else if (odd == 0)
 		doctor_add(doctor, LEVEL_OK, "holders", "", "%d, none unusual", all);
 }
@@ -124,7 +126,7 @@ static void freezes_check(struct doctor *doctor)
 
 		if (!all && json_int(freeze, "remaining_ms", SOON_MS) >= SOON_MS)
 			continue;
-		const char *lift = str("to lift it: lokt unfreeze %s", freeze_operands(freeze));
+		const char *lift = offer("to lift it:\tlokt unfreeze %s", freeze_operands(freeze));
 
 		if (count++ < EACH)
 			doctor_add(doctor, LEVEL_NOTE, "freezes",
@@ -145,9 +147,9 @@ static void cooldowns_check(struct doctor *doctor)
 
 		if (waiting == 0 || json_object(lock, "holder") || count++ >= EACH)
 			continue;
-		snprintf(todo, sizeof(todo),
-			"to clear it: lokt unlock --force %.128s --token %" PRId64, name,
-			json_int(json_object(lock, "cooldown"), "token", 0));
+		snprintf(todo, sizeof(todo), "%s",
+			offer("to clear it:\tlokt unlock --force %.128s --token %" PRId64, name,
+				json_int(json_object(lock, "cooldown"), "token", 0)));
 		doctor_add(doctor, LEVEL_NOTE, "cooldowns", todo,
 			"%.128s is %.300s; %d wait%s for its end", name,
 			cooldown_text(json_object(lock, "cooldown")), waiting,

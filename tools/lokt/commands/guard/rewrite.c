@@ -358,7 +358,7 @@ static void flock_say(struct rewrite *rewrite, const struct guard *guard)
 	if (!text_append_words(line, room, guard->duty.argv))
 		snprintf(line + len, room - len, " COMMAND");
 	say("cannot guard %s: guard takes a name, not a file; "
-	    "flock locks files, and knows guard's -s, -n, -w, -E, -o and -F, so use that: flock%s",
+	    "flock locks files, and knows guard's -s, -n, -w, -E, -o and -F, so use that:\tflock%s",
 		rewrite->target.name, line);
 }
 
@@ -375,13 +375,13 @@ void rewrite_say(struct rewrite *rewrite, const struct guard *guard)
 	if (rewrite->kind == TARGET_FILE)
 		flock_say(rewrite, guard);
 	else if (rewrite->kind == TARGET_TEXT && rewrite->operand && name_excess(rewrite->operand))
-		say("'%s' is not a name; %s, so use the one that lokt name makes of it: lokt guard%s",
+		say("'%s' is not a name; %s, so use the one that lokt name makes of it:\tlokt guard%s",
 			rewrite->operand, name_excess(rewrite->operand), rewrite->line);
 	else if (rewrite->operand)
-		say("'%s' is not a name; %s: lokt guard%s", rewrite->operand, hints[rewrite->kind],
+		say("'%s' is not a name; %s:\tlokt guard%s", rewrite->operand, hints[rewrite->kind],
 			rewrite->line);
 	else
-		say("%s: lokt guard%s", rewrite->why, rewrite->line);
+		say("%s:\tlokt guard%s", rewrite->why, rewrite->line);
 }
 
 void rewrite_free(struct rewrite *rewrite)

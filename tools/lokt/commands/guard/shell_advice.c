@@ -71,21 +71,21 @@ static const char *string_advise(const char *line)
 	if (strlen(line) < PATH_MAX)
 		word_quote(word, line);
 	if (has_pipe(line))
-		return str(
-			"; a pipe needs a shell, and one that reports the failure of each of its commands: "
+		return offer(
+			"; a pipe needs a shell, and one that reports the failure of each of its commands:\t"
 			"%s -- bash -o pipefail -c %s",
 			head_text(), word);
-	return str("; to have a shell run that line, use -c instead of --: %s -c %s", head_text(),
-		word);
+	return offer("; to have a shell run that line, use -c instead of --:\t%s -c %s",
+		head_text(), word);
 }
 
 /* Returns the advice for a command that begins with a shell builtin or an assignment. In a line such as `cd /srv &&
  * make`, guard never sees the part from && on, so the advice has a placeholder for the line. */
 static const char *builtin_advise(void)
 {
-	return str(
-		"; it needs a shell, so give guard the whole line with -c instead of --: %s -c 'THE WHOLE LINE'; "
-		"-c hides failures in a pipe, so for a pipe use: %s -- bash -o pipefail -c 'THE WHOLE LINE'; "
+	return offer(
+		"; it needs a shell, so give guard the whole line with -c instead of --:\t%s -c 'THE WHOLE LINE';\v"
+		"-c hides failures in a pipe, so for a pipe use:\t%s -- bash -o pipefail -c 'THE WHOLE LINE';\v"
 		"for a ';' or a secret, see \"LINES WITH A NOTE\" in lokt-cron(7)",
 		head_text(), head_text());
 }

@@ -137,7 +137,7 @@ int sublease_take(struct duty *duty, cJSON *slots)
 	if (err == 0 && boot_ms() - renewer->sent_ms > renewer->ttl_ms / 2)
 		err = ETIMEDOUT;
 	if (err) {
-		say("%s: cannot renew the lease: %s; to find the cause: %s doctor", names,
+		say("%s: cannot renew the lease: %s; to find the cause:\t%s doctor", names,
 			strerror(err), advice_lokt());
 		return -1;
 	}

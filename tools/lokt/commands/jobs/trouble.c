@@ -61,7 +61,7 @@ void trouble_print(const struct trouble *trouble)
 			last = str_if(row->success_ms <= row->now_ms, "the last was %s",
 				job_words_of(row).last_ok);
 		prose("%s\n", job_trouble_text(row));
-		prose("  watch   expects a success every %s%s\n",
+		prose_item("  watch   ", "expects a success every %s%s\n",
 			duration_text(json_int(row->watch, "overdue_ms", 0)), str_opt("; ", last));
 	}
 }

@@ -32,7 +32,7 @@ bool boot_add(struct launch *launch)
 		return setup.at_boot;
 	}
 	if (geteuid() != 0 && remount_needs_root(launch->point)) {
-		say("only root can have %s mounted at boot: %s mount --boot %s", launch->point,
+		say("only root can have %s mounted at boot:\t%s mount --boot %s", launch->point,
 			remount_words("lokt", true), word_quote(word, launch->point));
 		return false;
 	}

@@ -59,6 +59,6 @@ void dropped_options_say(const struct launch *launch, const char *drop_in)
 
 	word_quote(point, launch->point);
 	say("the systemd unit had options from an earlier mount, and this mount does not use them; "
-	    "to mount with them again: %s unmount %s && %s mount --boot %s -o %s",
+	    "to mount with them again:\t%s unmount %s && %s mount --boot %s -o %s",
 		lokt, point, lokt, point, options_quote(options));
 }

@@ -158,7 +158,7 @@ static int serving_prepare(struct launch *launch)
 
 		if (!options_have(launch->options, at, (size_t)len) &&
 			!options_have("restored", at, (size_t)len)) {
-			say("%s is mounted already, without the option %s; to change that, first run: %s unmount %s",
+			say("%s is mounted already, without the option %s; to change that, first run:\t%s unmount %s",
 				launch->point, options_show(str("%.*s", len, at)),
 				remount_words("lokt", remount_needs_root(launch->point)),
 				word_quote(word, launch->point));
@@ -224,7 +224,7 @@ static bool novelty_check(const struct launch *launch, const char *had)
 		return true;
 	if (launch->state == POINT_DEAD)
 		say("the dead mount at %s is cleared, but has no state directory here; "
-		    "if it was a bind mount, repair the original and bind it again; for a new lock service: "
+		    "if it was a bind mount, repair the original and bind it again; for a new lock service:\t"
 		    "lokt mount %s%s",
 			launch->point, word_quote(word, launch->point), launch_flags_text(launch));
 	else if (folder_has_files(launch->point))
@@ -286,7 +286,7 @@ static int point_make(const struct launch *launch)
 		search_allow(point);
 	}
 	if (err)
-		say("cannot create %s: %s; name another folder: lokt mount DIR%s", point,
+		say("cannot create %s: %s; name another folder:\tlokt mount DIR%s", point,
 			strerror(err), launch_flags_text(launch));
 	return err;
 }

@@ -68,7 +68,7 @@ static bool point_choose(char point[PATH_MAX], const struct launch *launch)
 	if (mounts.count > 0 || (!setup_find_default(&setup) && own_unit_find(point)) ||
 		setup_default_point(point))
 		return true;
-	say("cannot choose a folder: you have no home; name one: lokt mount DIR%s",
+	say("cannot choose a folder: you have no home; name one:\tlokt mount DIR%s",
 		launch_flags_text(launch));
 	return false;
 }
@@ -82,9 +82,9 @@ static bool is_refused(const struct launch *launch, const struct setup *setup, b
 		(setup->kind ? !setup->needs_root : !remount_needs_root(launch->point)))
 		return false;
 	if (*launch_flags_text(launch))
-		snprintf(advice, sizeof(advice), "repeat this as root: %s mount %s%s",
-			remount_words("lokt", true), word_quote(word, launch->point),
-			launch_flags_text(launch));
+		snprintf(advice, sizeof(advice), "%s",
+			offer("repeat this as root:\t%s mount %s%s", remount_words("lokt", true),
+				word_quote(word, launch->point), launch_flags_text(launch)));
 	else
 		remount_advise(advice, launch->point, launch->state == POINT_DEAD);
 	if (named)
@@ -137,7 +137,7 @@ static bool shuts_out(const struct launch *launch)
 		return false;
 	word_quote(word, launch->point);
 	say("cannot mount %s as root: it has the log of uid %u, whose jobs would be shut out; "
-	    "run lokt mount as that user. For a new mount for all users, remove the folder and try again: "
+	    "run lokt mount as that user. For a new mount for all users, remove the folder and try again:\t"
 	    "%s unmount %s || true; %srmdir %s",
 		launch->point, lock.st_uid, remount_words("lokt", true), word,
 		getenv("SUDO_UID") ? "sudo " : "", word);
@@ -210,7 +210,7 @@ static void outcome_print(const struct launch *launch, bool started)
 
 	path_resolve(point, named && *named ? named : launch->point);
 	if (!mounts_is_within(point, launch->point) || (!alone && (started || !named)))
-		say("commands may use another lokt mount, which may have other locks; to use this one: "
+		say("commands may use another lokt mount, which may have other locks; to use this one:\t"
 		    "export LOKT_MOUNT=%s",
 			word_quote(word, launch->point));
 	else if (alone && started && !named && (geteuid() != 0 || launch->allow_other))
@@ -251,11 +251,11 @@ static void start_advise(const char *point, bool boot)
 	own_linger_advise(advice, sizeof(advice), point);
 	if (in_home)
 		say("the mount is ready, and lasts until %s; "
-		    "exclude ~/.local/mnt from backups, %sand keep it for good with: %s",
+		    "exclude ~/.local/mnt from backups, %sand keep it for good with:\t%s",
 			ends ? "your logout" : "the next reboot",
 			own_home_is_remote() ? "" : "or move it out of your home ", advice);
 	else if (ends)
-		say("the mount is ready, and lasts until your logout; keep it for good with: %s",
+		say("the mount is ready, and lasts until your logout; keep it for good with:\t%s",
 			advice);
 }
 

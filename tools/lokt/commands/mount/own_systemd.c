@@ -108,11 +108,11 @@ bool own_point_provide(char point[PATH_MAX])
 		return true;
 	if (usable && !own_systemd_lingers())
 		say("cannot keep a mount outside your home: " OWN_NO_LINGERING
-		    "; an admin can allow that with: sudo loginctl enable-linger %s",
+		    "; an admin can allow that with:\tsudo loginctl enable-linger %s",
 			word_quote(name, own_user_name()));
 	say("cannot mount at %s: the link %s leads to no runtime directory of yours; "
 	    "remove the link, and repeat this; "
-	    "if another machine shares this home, keep the link, and name another folder: "
+	    "if another machine shares this home, keep the link, and name another folder:\t"
 	    "lokt mount ~/.local/lokt",
 		known, link);
 	return false;

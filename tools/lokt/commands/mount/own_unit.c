@@ -241,7 +241,7 @@ bool own_unit_add(const char *point)
 	}
 	if (!own_systemd_linger()) {
 		own_linger_advise(advice, sizeof(advice), point);
-		say("cannot mount at boot yet: " OWN_NO_LINGERING "; to allow that: %s", advice);
+		say("cannot mount at boot yet: " OWN_NO_LINGERING "; to allow that:\t%s", advice);
 		return false;
 	}
 	if (!unit_enable(&unit))
@@ -262,7 +262,7 @@ bool own_unit_remove(const char *point)
 
 	if (enabled && hints_are_wanted() && own_home_is_remote())
 		say("other machines that share your home no longer mount at boot either; "
-		    "to undo that, run on one of them: %s mount --boot %s",
+		    "to undo that, run on one of them:\t%s mount --boot %s",
 			remount_words("lokt", false), word_quote(word, unit.point));
 	if (unlink(unit.path) == 0 && own_systemd_is_usable() && own_systemd_do("stop", unit.name))
 		own_systemd_do("daemon-reload", NULL);

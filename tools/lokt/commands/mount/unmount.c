@@ -64,7 +64,7 @@ static int point_choose(char point[PATH_MAX])
 
 	mounts_search(&mounts, NULL);
 	if (mounts.count > 1 || *mounts.passed) {
-		say("there are several lokt mounts: %s%s%s; name one: lokt unmount DIR",
+		say("there are several lokt mounts: %s%s%s; name one:\tlokt unmount DIR",
 			mounts.count ? mounts.points : "the system's", *mounts.passed ? ", " : "",
 			mounts.passed);
 		return CODE_ERROR;
@@ -221,7 +221,7 @@ static bool daemon_end(struct launch *launch, const cJSON *status, pid_t server)
 		mount_detach(point);
 	if (!mounts_find(point, &(struct mount_line){0}))
 		return true;
-	say("%s is still mounted; to find the cause: %s doctor", point, advice_lokt());
+	say("%s is still mounted; to find the cause:\t%s doctor", point, advice_lokt());
 	return false;
 }
 
@@ -273,7 +273,7 @@ static int serving_end(struct launch *launch, bool force)
 	else if (!force && launch->state == POINT_SERVING)
 		users = suspects_print(&mount);
 	if (users > 0) {
-		say("%s is still mounted, because processes are using its locks; to unmount it anyway: %s unmount --force %s",
+		say("%s is still mounted, because processes are using its locks; to unmount it anyway:\t%s unmount --force %s",
 			mount.root, remount_words("lokt", false), word_quote(word, mount.root));
 	} else {
 		const int left = locks_print(&mount, status, false);
@@ -310,11 +310,11 @@ static int unreadable_end(struct launch *launch, uid_t owner, bool force)
 	word_quote(word, launch->point);
 	remount_sudo_word(lokt, "lokt");
 	if (owner == geteuid())
-		say("cannot see whether the private mount at %s is in use; to unmount it anyway: lokt unmount --force %s",
+		say("cannot see whether the private mount at %s is in use; to unmount it anyway:\tlokt unmount --force %s",
 			launch->point, word);
 	else
 		say("%s is the private mount of %s, so root cannot see whether jobs use it; "
-		    "have its owner unmount it: sudo -u %s %s unmount %s",
+		    "have its owner unmount it:\tsudo -u %s %s unmount %s",
 			launch->point, user, word_quote(who, user), lokt, word);
 	return CODE_HELD;
 }
@@ -341,14 +341,14 @@ static int unmount_run(const char *where, bool force)
 	if (launch.state == POINT_EMPTY)
 		return output_end(absent_end(launch.point));
 	if (geteuid() != 0 && mounts_find(launch.point, &mounted) && mounted.owner != geteuid()) {
-		say("%s is another user's mount; to unmount it for all users: %s unmount%s %s",
+		say("%s is another user's mount; to unmount it for all users:\t%s unmount%s %s",
 			launch.point, remount_words("lokt", true), force ? " --force" : "",
 			word_quote(word, launch.point));
 		return CODE_NOT_YOURS;
 	}
 	path_resolve(real, where);
 	if (strcmp(real, launch.point) != 0 && where != getenv("LOKT_MOUNT")) {
-		say("%s is no mount point; to unmount the whole mount: lokt unmount%s %s", where,
+		say("%s is no mount point; to unmount the whole mount:\tlokt unmount%s %s", where,
 			force ? " --force" : "", word_quote(word, launch.point));
 		return CODE_USAGE;
 	}

@@ -10,6 +10,7 @@
 #include "base/commands.h"
 #include "base/json.h"
 #include "base/output.h"
+#include "base/str.h"
 #include "transfer_mount.h"
 #include "tree.h"
 
@@ -113,7 +114,7 @@ static void holds_warn(const struct transfer_mount *transfer)
 
 	if (holds > 0)
 		say("%" PRId64 " open hold%s not exported; "
-		    "let such jobs end before another mount grants their locks; to list them: %s status",
+		    "let such jobs end before another mount grants their locks; to list them:\t%s status",
 			holds, holds == 1 ? " is" : "s are", advice_lokt());
 }
 
@@ -125,7 +126,7 @@ static void wants_warn(const struct transfer_mount *transfer)
 		wants |= json_true(record, "wants_watch");
 	if (wants)
 		say("the jobs that max_jobs has left without a watch are not exported; "
-		    "to list them: %s jobs --trouble",
+		    "to list them:\t%s jobs --trouble",
 			advice_lokt());
 }
 
@@ -151,13 +152,13 @@ int export_main(int argc, char **argv)
 	if (!args_parse(&args, argc, argv, &code))
 		return code;
 	if (args.noperands > 1 || (args.noperands == 1 && strcmp(args.operands[0], "-") != 0))
-		return args_refuse(&args,
-			"it takes no file name; redirect its output instead: %s export >FILE",
-			advice_lokt());
+		return args_refuse(&args, "%s",
+			offer("it takes no file name; redirect its output instead:\t%s export >FILE",
+				advice_lokt()));
 	if (isatty(STDOUT_FILENO))
-		return args_refuse(&args,
-			"standard output is a terminal; redirect it to a file: %s export >FILE",
-			advice_lokt());
+		return args_refuse(&args, "%s",
+			offer("standard output is a terminal; redirect it to a file:\t%s export >FILE",
+				advice_lokt()));
 	if ((code = transfer_mount_open(&transfer, "export", where)) == CODE_OK)
 		code = archive_fill(&transfer, &archive) && archive_seal(&archive, &text)
 			? text_print(&text)

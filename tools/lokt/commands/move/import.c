@@ -166,7 +166,7 @@ static void import_report(const struct archive *archive)
 				term->present ? "the mount has one of its own"
 					      : "it has run out since the export");
 		else if (strcmp(term->names, "@all") == 0)
-			say("the whole mount is frozen; lift that with: %s unfreeze @all%s%s",
+			say("the whole mount is frozen; lift that with:\t%s unfreeze @all%s%s",
 				advice_lokt(), *term->label ? " --label " : "", term->label);
 	}
 	for (size_t i = 0; i < archive->watches.count; i++)
@@ -236,9 +236,9 @@ int import_main(int argc, char **argv)
 	if (args.noperands != 1)
 		return args_refuse(&args, "give one FILE, or - for standard input");
 	if (strcmp(args.operands[0], "-") == 0 && isatty(STDIN_FILENO))
-		return args_refuse(&args,
-			"standard input is a terminal; give it a file: %s import FILE",
-			advice_lokt());
+		return args_refuse(&args, "%s",
+			offer("standard input is a terminal; give it a file:\t%s import FILE",
+				advice_lokt()));
 	if ((code = transfer_mount_open(&transfer, "import", where)) == CODE_OK)
 		code = path_read(&archive, args.operands[0]) && transfer_mount_read(&transfer)
 			? import_run(&transfer, &archive)

@@ -169,11 +169,11 @@ static bool saved_stderr_print(struct saved_stderr *saved, const char *run)
 	if (!text)
 		return false;
 	if (saved->sink == SINK_STILL && !*saved->file) /* as under Debian's cron */
-		prose(LABEL "%s\n", str_join(" ", run, "did not reach guard" OWN_LOG));
+		prose_item(LABEL, "%s\n", str_join(" ", run, "did not reach guard" OWN_LOG));
 	else if (!only_lines)
-		prose(LABEL "%s\n", str_join(" ", run, str("went to %s", text)));
+		prose_item(LABEL, "%s\n", str_join(" ", run, str("went to %s", text)));
 	else if (*run)
-		prose(LABEL "%s\n", run);
+		prose_item(LABEL, "%s\n", run);
 	lines_print(saved->lines, only_lines && !*run ? LABEL : INDENT);
 	return true;
 }
@@ -181,7 +181,7 @@ static bool saved_stderr_print(struct saved_stderr *saved, const char *run)
 /* Prints where the output is, and a command that shows it. The command is never wrapped, so that it can be copied. */
 static void command_print(const char *where, const char *command)
 {
-	prose(LABEL "%s; see:\n", where);
+	prose_item(LABEL, "%s; see:\n", where);
 	printf(INDENT "%s\n", command);
 }
 
@@ -262,8 +262,9 @@ static void absence_print(const struct output_query *query, const cJSON *record)
 	if (failed_earlier(record))
 		from_ms = record_time_ms(record, "last_success_ts");
 	if (query->homeless)
-		prose(LABEL "was not kept: your home folder is missing or is another user's; "
-			    "set HOME to a folder of your own, for the job and here\n");
+		prose_item(LABEL,
+			"was not kept: your home folder is missing or is another user's; "
+			"set HOME to a folder of your own, for the job and here\n");
 	if (systemd_runs())
 		command_print("may be in the journal",
 			journal_command(from_ms, record_time_ms(last, "ended_ts"),

@@ -75,7 +75,7 @@ static void text_print(const cJSON *status, const struct advice *advice)
 	declaration_print(status, "  ");
 	json_each(lock, status, "locks")
 		if (shown++ < SHOWN)
-			prose("  in use  %s is %s\n", json_text(lock, "name"),
+			prose_item("  in use  ", "%s is %s\n", json_text(lock, "name"),
 				*obstacle_text(lock) ? obstacle_text(lock) : "waited for");
 	if (count > SHOWN)
 		prose("          and %d more\n", count - SHOWN);

@@ -37,13 +37,13 @@ void advice_print(const struct advice *advice)
 				advice->lines[i].does);
 		} else {
 			printf("  %s\n", advice->lines[i].command);
-			prose("      %s\n", advice->lines[i].does);
+			prose_item("      ", "%s\n", advice->lines[i].does);
 		}
 	}
 	if (advice->warning)
-		prose("  %s\n", advice->warning);
+		prose_item("  ", "%s\n", advice->warning);
 	if (advice->ask)
-		prose("  %s\n", advice->ask);
+		prose_item("  ", "%s\n", advice->ask);
 }
 
 void advice_print_json(const struct advice *advice, cJSON *object)

@@ -15,6 +15,7 @@
 #include "base/prose.h"
 #include "client/proc/keeper.h"
 #include "base/moment.h"
+#include "base/str.h"
 #include "client/proc/process.h"
 #include "client/mount/target.h"
 #include "base/user.h"
@@ -226,12 +227,13 @@ static void creator_print(const cJSON *file)
 
 	duration_spell(age, made > 0 ? made : 0);
 	user_spell(user, json_int(file, "uid", -1));
-	prose("  %-7s of %s, made %s ago (%s)", json_text(file, "type"), user, age,
+	prose_item(str("  %-7s ", json_text(file, "type")), "of %s, made %s ago (%s)", user, age,
 		json_text(file, "created_ts"));
 	duration_spell(age, changed);
 	if (changed >= 0 && made - changed > 1000)
 		prose(", changed %s ago", age);
-	prose("\n  made    by ");
+	prose("\n");
+	prose_item("  made    ", "by ");
 	process_print(json_int(file, "pid", 0), json_int(file, "pid_start_ns", 0),
 		json_text(file, "pid_status"));
 	if (json_int(file, "for_pid", 0) > 0) {
@@ -253,7 +255,7 @@ void lockfile_print(const struct lockfile *lockfile, const cJSON *status)
 		return;
 	creator_print(file);
 	if (json_int(file, "named_pid", 0) && lockfile->use != USE_FREE) {
-		prose("  names   ");
+		prose_item("  names   ", "%s", "");
 		process_print(outer > 0 ? outer : pid, 0, json_text(file, "named_status"));
 		if (outer > 0 && outer != pid)
 			prose(", which is pid %" PRId64 " in its container", pid);
@@ -265,7 +267,7 @@ void lockfile_print(const struct lockfile *lockfile, const cJSON *status)
 				json_count(file, "open_by") - OPENERS_SHOWN);
 			break;
 		}
-		prose("  open    in ");
+		prose_item("  open    ", "in ");
 		process_print((int64_t)opener->valuedouble, 0, "alive");
 		prose("\n");
 	}

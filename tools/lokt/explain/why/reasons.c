@@ -261,7 +261,7 @@ bool reasons_warn_lockfile(const struct target *target, const char *command)
 	if (live)
 		say("%s is in use: %s; "
 		    "lokt %s knows only flock and fcntl locks, not PID files or mkdir locks; "
-		    "to check this one: %s why %s",
+		    "to check this one:\t%s why %s",
 			target->name, reasons.lockfile.because, command, advice_lokt(),
 			word_quote(word, target->name));
 	reasons_finish(&reasons);
@@ -318,9 +318,9 @@ static void holder_print(const struct reasons *reasons, const cJSON *item)
 		str_if(reasons_host_is_gone(reasons, item),
 			"the host %s is gone (down, unmounted or cut off)", holder.host));
 
-	prose("  held    by %s since %s%s%s%s\n", party_text(item), json_text(item, "acquired_ts"),
-		str_opt(" until ", json_text(item, "expires_at")), str_opt(", ", terms),
-		str_opt("; ", notes));
+	prose_item("  held    ", "by %s since %s%s%s%s\n", party_text(item),
+		json_text(item, "acquired_ts"), str_opt(" until ", json_text(item, "expires_at")),
+		str_opt(", ", terms), str_opt("; ", notes));
 }
 
 /* Returns the names of a group other than `name`, and other than the pool of which that is a slot. */
@@ -340,7 +340,7 @@ static void waiter_print(const cJSON *item, const char *name)
 {
 	const struct party waiter = party_of(item);
 
-	prose("  queue   %" PRId64 ". %s for %s\n", waiter.position, party_text(item),
+	prose_item("  queue   ", "%" PRId64 ". %s for %s\n", waiter.position, party_text(item),
 		str_join(", ", duration_text(waiter.waited_ms), str_if(waiter.shared, "shared"),
 			terms_text(&waiter),
 			str_opt(*named_slots_text(item, name) ? "needs " : "also needs ",
@@ -349,7 +349,7 @@ static void waiter_print(const cJSON *item, const char *name)
 
 static void cooldown_print(const cJSON *cooldown)
 {
-	prose("  and is  %s: no grants with --every until %s%s\n", cooldown_text(cooldown),
+	prose_item("  and is  ", "%s: no grants with --every until %s%s\n", cooldown_text(cooldown),
 		json_text(cooldown, "expires_at"),
 		cooldown_allows_retry(cooldown) ? ", except a retry" : "");
 }
@@ -397,7 +397,7 @@ static void denial_print(const cJSON *event, bool cools)
 {
 	const int64_t count = json_int(event, "count", 1);
 
-	prose("  denied  %s %s ago: %s%s%s\n", party_text(event), age_text(event),
+	prose_item("  denied  ", "%s %s ago: %s%s%s\n", party_text(event), age_text(event),
 		denial_text(event, cools), str_opt(": ", cycle_text(event)),
 		str_if(count > 1, ", %" PRId64 " times", count));
 }
@@ -445,14 +445,15 @@ static void state_print(const struct reasons *reasons, const struct lock_view *l
 	else if (lock->lost > 0)
 		prose("%s is in use on this host\n", reasons->name);
 	else if (reasons->trouble)
-		prose("  lock    nobody holds it\n");
+		prose_item("  lock    ", "nobody holds it\n");
 	else
 		prose("%s is free\n", reasons->name);
 	if (freeze && !frozen)
-		prose("  and is  %s: no new holders until then\n", freeze_text(freeze, true));
+		prose_item(
+			"  and is  ", "%s: no new holders until then\n", freeze_text(freeze, true));
 	freezes_each(other, lock->json)
 		if (other != freeze)
-			prose("  also    %s\n", freeze_text(other, true));
+			prose_item("  also    ", "%s\n", freeze_text(other, true));
 	if (freeze && lockfile_blocks(&reasons->lockfile))
 		verdict_print(reasons);
 }
@@ -475,6 +476,6 @@ void reasons_print(const struct reasons *reasons)
 		if (reasons->denials[i])
 			denial_print(reasons->denials[i], lock.cooldown);
 	if (reasons->end && strcmp(lock.state, "held") != 0)
-		prose("  before  %s held it until %s ago%s\n", party_text(reasons->end),
+		prose_item("  before  ", "%s held it until %s ago%s\n", party_text(reasons->end),
 			age_text(reasons->end), str_opt(": ", end_text(reasons->end)));
 }
