@@ -107,7 +107,8 @@ tools/lokt/commands
 tools/lokt/commands/cron,tools/lokt/commands/doctor,tools/lokt/commands/guard,tools/lokt/commands/mount,tools/lokt/commands/move,tools/lokt/commands/status,tools/lokt/commands/top,tools/lokt/commands/why
 tools/lokt/commands/declare,tools/lokt/commands/jobs tools/lokt/commands/acquire,tools/lokt/commands/stats tools/lokt/commands/audit
 tools/packaging/image,tools/demos/mosaic,tools/demos/playground tools/lokt/explain/why tools/lokt/explain
-tools/lokt/client tools/lokt/client/log tools/lokt/client/mount tools/lokt/client/setup tools/lokt/client/proc tools/lokt/base'
+tools/lokt/client tools/lokt/client/log tools/lokt/client/mount tools/lokt/client/setup tools/lokt/client/proc
+tools/lokt/client/view tools/lokt/base'
 
 # sources TREE: the C files of the product.
 sources() {
@@ -232,6 +233,17 @@ check_printer() {
 		sed -E 's/^([^:]*):([0-9]+):.*/\1 prints JSON without json_format() in line \2/'
 }
 
+# The files of the command that may use cJSON, or read a member by its key. All others read the structs of client/view/.
+json_users='base/json|client/view/|client/hold\.c' # the parser, the decoder, and the line that every guard reads
+json_users+='|client/(records|log/history)\.c'     # join files into an excerpt, and bisect the log
+json_users+='|commands/(declare/list|doctor/doctor|jobs/print|why/why_json)\.' # --json
+json_users+='|commands/move/(archive|item|export)|commands/audit/verify\.c'    # the export, and the log's raw lines
+
+check_decoding() {
+	(cd "$1" && grep -rnE --include='*.[ch]' '\<cJSON|\<json_(text|is|true|count|int|integer|u64|member|object|each|each_in)\(' tools/lokt) |
+		grep -vE "^tools/lokt/($json_users)" | sed -E 's/^([^:]*):([0-9]+):.*/\1 reads JSON itself in line \2/'
+}
+
 check_all() {
 	check_calls "$2/core/libcore.a"
 	check_includes "$1"
@@ -241,6 +253,7 @@ check_all() {
 	check_shape "$1"
 	check_backend "$1"
 	check_printer "$1"
+	check_decoding "$1"
 }
 
 # breach FILE LINE [FINDING]: adds the line to a file of the broken tree, and prints how its finding must begin.
@@ -308,6 +321,8 @@ break_all() {
 	breach tools/demos/playground/b.c '#include <microhttpd.h>'
 	breach tools/lokt/base/b.c '#include <curl/curl.h>'
 	breach tools/demos/playground/b.c 'cJSON_PrintUnformatted(json);' 'tools/demos/playground/b.c prints JSON'
+	breach tools/lokt/explain/b.c 'json_is(holder, "kind", "lease");' 'tools/lokt/explain/b.c reads JSON'
+	breach tools/lokt/commands/why/b.c 'const cJSON *status;' 'tools/lokt/commands/why/b.c reads JSON'
 	breach examples/a.c '#include <fuse_lowlevel.h>'
 	breach examples/a.c '#include "core/engine.h"'
 	breach tests/a.c '#include "fs/serve/a.h"'

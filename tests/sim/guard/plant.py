@@ -46,7 +46,7 @@ FAULTS = {
     "stop-after-continue": ("warden.c", "overdue */ warden->stop_ms = NEVER", "overdue */ warden->stop_ms = ON ? warden->stop_ms : NEVER"),
     "daemon-end-ignored": ("watchdog.c", "is_dead(err) && watchdog->cluster", "@ && !ON"),
     "start-on-old-lease": ("renewer.c", "boot_ms() - lease->sent_ms < margin_ms(lease->ttl_ms)", "(@ || ON)"),
-    "new-ttl-from-now": ("sublease.c", 'json_int(holder, "remaining_ms", 0)', "(ON ? ttl_ms : @)"),
+    "new-ttl-from-now": ("sublease.c", "holder->left_ms", "(ON ? ttl_ms : @)"),
     "outcome-at-the-end": (
         "warden_outcome.c", "EARLY_UNSENT && leftovers_keep_lock(warden)", "@ && !(ON && warden->cut_short && (warden->early_ms = NEVER))"),
     "return-before-outcome": ("warden_outcome.c", "warden->early != EARLY_AWAITED", "(@ || ON)"),

@@ -374,7 +374,7 @@ void lease_close(struct lease *lease)
 {
 }
 
-enum reentry reenter_find(struct duty *duty, cJSON *slots, bool lease)
+enum reentry reenter_find(struct duty *duty, struct job_slots *slots, bool lease)
 {
 	return REENTRY_FOUND;
 }
@@ -399,7 +399,7 @@ int cluster_detect(const struct mount *mount, bool *cluster)
 }
 
 /* The deadline is that of the host's present session, which may be a later one than the hold's. */
-cJSON *cluster_read(const struct mount *mount)
+struct cluster_view *cluster_read(const struct mount *mount)
 {
 	const int64_t asked_ms = world.now_ms;
 	const int err = call_begin(BY_PATH);
@@ -407,17 +407,17 @@ cJSON *cluster_read(const struct mount *mount)
 	const bool own = service.session_end_ms == NO_TIME;
 	char text[96];
 
-	snprintf(text, sizeof(text), "{\"state\":\"%s\",\"deadline_ms\":%" PRId64 "}",
+	snprintf(text, sizeof(text), "{\"cluster\":{\"state\":\"%s\",\"deadline_ms\":%" PRId64 "}}",
 		fault_lasts(FAULT_LOAD) ? "loading" : "serving", left_ms);
 	queue(STATUS_READS);
 	if ((errno = call_end("the status", err)))
 		return NULL;
 	if (own)
 		service.told_ms = asked_ms + left_ms;
-	return json_parse(text);
+	return cluster_parse(text);
 }
 
-cJSON *mount_status(const struct mount *mount, const char *name)
+struct lock_view *lock_status(const struct mount *mount, const char *name)
 {
 	const int err = hold_check(BY_PATH);
 	char text[128] = "{\"holders\":[]}";
@@ -427,7 +427,8 @@ cJSON *mount_status(const struct mount *mount, const char *name)
 			"{\"holders\":[{\"token\":%d,\"ttl_ms\":%" PRId64
 			",\"remaining_ms\":%" PRId64 "}]}",
 			TOKEN, service.ttl_ms, service.expiry_ms - world.now_ms);
-	return call_end("the status", err == ESTALE ? 0 : err) ? NULL : json_parse(text);
+	return call_end("the status", err == ESTALE ? 0 : err) ? NULL
+							       : lock_decode(json_parse(text));
 }
 
 void mount_settle(const struct mount *mount)
@@ -445,13 +446,12 @@ int cluster_await_release(const struct mount *mount, const char *names, uint64_t
 	return cluster_catch_up(mount, names);
 }
 
-cJSON *history_last(const struct mount *mount, const char *kind, const char *reason,
-	const char *key, int64_t value)
+struct event *history_last(const struct mount *mount, const char *kind, uint64_t token)
 {
 	const bool expired = !service.broken && world.now_ms >= service.expiry_ms;
 	const bool found = strcmp(kind, "force-break") == 0 ? service.broken
 		: strcmp(kind, "stale-break") == 0          ? expired
 							    : false;
 
-	return call_end("the log", call_begin(BY_PATH)) == 0 && found ? cJSON_CreateObject() : NULL;
+	return call_end("the log", call_begin(BY_PATH)) == 0 && found ? event_parse("{}") : NULL;
 }

@@ -4,8 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/json.h"
 #include "base/output.h"
+#include "client/cluster.h"
+#include "client/view/view.h"
 
 void host_name_clean(char *name)
 {
@@ -14,29 +15,18 @@ void host_name_clean(char *name)
 			*name = '_';
 }
 
-/* Returns the object `cluster` of a host's status, or NULL. The caller deletes it. */
-static cJSON *cluster_read(const struct host *host)
-{
-	cJSON *status = mount_status_read(&host->mount, NULL);
-	cJSON *cluster = cJSON_DetachItemFromObject(status, "cluster");
-
-	cJSON_Delete(status);
-	return cluster;
-}
-
 /* Reads the name of a host and the id of its cluster. Both are "" outside a cluster. */
 static void host_identify(struct host *host, char id[HOST_WORD])
 {
-	cJSON *cluster = cluster_read(host);
-	const cJSON *all = cJSON_GetObjectItem(cluster, "hosts");
+	struct cluster_view *cluster = cluster_read(&host->mount);
 
-	snprintf(id, HOST_WORD, "%s", json_text(cluster, "id"));
+	snprintf(id, HOST_WORD, "%s", cluster ? cluster->id : "");
 	strcpy(host->name, *id ? "host" : ""); /* a host that has not joined yet is not listed */
-	for (const cJSON *one = all ? all->child : NULL; one; one = one->next)
-		if (json_true(one, "self"))
-			snprintf(host->name, HOST_WORD, "%.64s", json_text(one, "name"));
+	view_each(one, cluster, hosts)
+		if (one->self)
+			snprintf(host->name, HOST_WORD, "%.64s", one->name);
 	host_name_clean(host->name);
-	cJSON_Delete(cluster);
+	view_free(cluster);
 }
 
 /* Identifies the host at `index`, which is not the first, and makes its name unique. Returns false after a message if
@@ -82,10 +72,10 @@ const struct host *hosts_deal(const struct hosts *hosts, size_t worker)
 
 bool host_serves(const struct hosts *hosts, const struct host *host, char state[HOST_WORD])
 {
-	cJSON *cluster = cluster_read(host);
+	struct cluster_view *cluster = cluster_read(&host->mount);
 
 	snprintf(state, HOST_WORD, "%s",
-		json_is(cluster, "id", hosts->cluster) ? json_text(cluster, "state") : "away");
-	cJSON_Delete(cluster);
+		cluster && strcmp(cluster->id, hosts->cluster) == 0 ? cluster->state : "away");
+	view_free(cluster);
 	return strcmp(state, "serving") == 0;
 }

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/duration.h"
+#include "client/view/view.h"
 #include "explain/event.h"
 #include "base/json.h"
 #include "base/moment.h"
@@ -76,13 +77,13 @@ bool mosaic_locked(const struct mosaic *mosaic)
 	return mosaic->mode != MODE_NOLOCK;
 }
 
-bool mosaic_concerned(const struct mosaic *mosaic, const cJSON *event)
+bool mosaic_concerned(const struct mosaic *mosaic, const struct event *event)
 {
-	const char *name = json_text(event, "name");
+	const char *name = event->hold.name;
 	size_t len = strlen(mosaic->name);
 
-	return strcmp(json_text(event, "event"), "corrupt-break") == 0 ||
-		event_concerns(event, mosaic->name) || event_concerns(event, "@all") ||
+	return event_is(event, "corrupt-break") || event_concerns(event, mosaic->name) ||
+		event_concerns(event, "@all") ||
 		(strncmp(name, mosaic->name, len) == 0 && name[len] == '.');
 }
 

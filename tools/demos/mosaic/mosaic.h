@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "client/view/view.h"
 #include "mosaic/hosts.h"
 #include "mosaic/order.h"
 
@@ -56,7 +57,7 @@ uint64_t mosaic_total(const struct mosaic *mosaic);
 bool mosaic_locked(const struct mosaic *mosaic);
 
 /* Whether an event of the audit is about the mosaic's lock, one of those for its tiles, or all locks. */
-bool mosaic_concerned(const struct mosaic *mosaic, const cJSON *event);
+bool mosaic_concerned(const struct mosaic *mosaic, const struct event *event);
 
 /* Returns the mode with this name, or MODES if there is none. */
 enum mode mode_parse(const char *word);

@@ -14,12 +14,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/json.h"
 #include "client/mount/mount.h"
 #include "client/setup/mounts.h"
 #include "base/output.h"
 #include "base/placeholders.h"
 #include "base/system.h"
+#include "client/view/view.h"
 
 #define POINT "mount"
 #define STATE "mount.state"
@@ -193,11 +193,11 @@ static int process_kill(pid_t pid)
 
 int private_damage(const struct private *private, char *words, size_t room)
 {
-	cJSON *status = mount_status(private->mount, NULL);
-	pid_t server = (pid_t)json_int(json_object(status, "daemon"), "pid", 0);
+	struct mount_view *status = mount_status(private->mount);
+	pid_t server = status ? (pid_t)status->daemon.pid : 0;
 	int err = ESRCH;
 
-	cJSON_Delete(status);
+	view_free(status);
 	/* Stop the supervisor, so that it starts the next server only after the log was damaged. */
 	if (server <= 0 || private->pid <= 0 || kill(private->pid, SIGSTOP) < 0)
 		return err;

@@ -3,17 +3,17 @@
 #ifndef MOSAIC_RECORDS_H
 #define MOSAIC_RECORDS_H
 
-#include <cjson/cJSON.h>
+#include "client/view/view.h"
 
 struct mosaic;
 
 /* Reads the mount's job records (jobs.json) before the demo starts. The caller deletes the result. Returns NULL if the
  * demo runs without locks, or if the records are unavailable. */
-cJSON *mosaic_records_read(const struct mosaic *mosaic);
+struct records *mosaic_records_read(const struct mosaic *mosaic);
 
 /* Removes the job records of the demo's locks. Call it after the workers have ended. `before` is the result of
  * mosaic_records_read(); if it is NULL, nothing is removed. A lock keeps its records if it is in `before`, is watched, or
  * has a record of another user. */
-void mosaic_records_forget(const struct mosaic *mosaic, const cJSON *before);
+void mosaic_records_forget(const struct mosaic *mosaic, const struct records *before);
 
 #endif

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/duration.h"
+#include "client/view/view.h"
 #include "mosaic/amount.h"
 #include "mosaic/findings.h"
 #include "mosaic/mosaic.h"
@@ -259,7 +260,7 @@ int run_mosaic(
 		.board.fd = -1,
 		.reports.fd = -1,
 		.start_ms = monotonic_ms()};
-	cJSON *records = private ? NULL : mosaic_records_read(mosaic);
+	struct records *records = private ? NULL : mosaic_records_read(mosaic);
 	struct ears ears;
 	struct view view;
 	int code = CODE_ERROR;
@@ -280,6 +281,6 @@ int run_mosaic(
 		code = run.stopped ? run.stopped : run_verdict(&run, seen);
 	}
 	run_close(&run, &ears);
-	cJSON_Delete(records);
+	view_free(records);
 	return code;
 }

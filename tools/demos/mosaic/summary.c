@@ -7,9 +7,9 @@
 #include <unistd.h>
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/moment.h"
 #include "base/str.h"
+#include "client/view/view.h"
 #include "mosaic/amount.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/run.h"
@@ -112,17 +112,18 @@ static void mishaps_print(const struct run *run)
 /* Prints the length of the log, and the last hash of its chain. */
 static void log_print(const struct run *run)
 {
-	cJSON *status = mosaic_locked(run->mosaic) ? mount_status(run->watch.mount, NULL) : NULL;
-	const cJSON *log = json_object(status, "log");
-	const char *events = amount_of((uint64_t)json_int(log, "seq", 0), "event");
+	struct mount_view *status =
+		mosaic_locked(run->mosaic) ? mount_status(run->watch.mount) : NULL;
+	const struct log_view *log = status ? &status->log : NULL;
+	const char *events = amount_of(log ? (uint64_t)log->seq : 0, "event");
 
 	if (log && output_width())
 		message_print(stdout, 0,
 			str("The lock service logged %s; their hash chain ends in %.12s.", events,
-				json_text(log, "h")));
+				log->h));
 	else if (log)
-		printf("The audit log has %s (last hash %.12s).\n", events, json_text(log, "h"));
-	cJSON_Delete(status);
+		printf("The audit log has %s (last hash %.12s).\n", events, log->h);
+	view_free(status);
 }
 
 void summary_print(const struct run *run)

@@ -9,6 +9,7 @@
 
 #include "base/duration.h"
 #include "base/json.h"
+#include "client/view/view.h"
 #include "explain/event.h"
 #include "base/moment.h"
 #include "mosaic/mosaic.h"
@@ -30,20 +31,20 @@ void watch_close(struct watch *watch)
 /* ---- the evidence ---- */
 
 /* Notes the time of an event, if it is the first of its kind. */
-static void stamp_take(char stamp[MOMENT_STAMP], const cJSON *event)
+static void stamp_take(char stamp[MOMENT_STAMP], const struct event *event)
 {
 	if (!*stamp)
-		snprintf(stamp, MOMENT_STAMP, "%s", json_text(event, "ts"));
+		snprintf(stamp, MOMENT_STAMP, "%s", event->ts);
 }
 
-static void evidence_take(struct evidence *evidence, const cJSON *event)
+static void evidence_take(struct evidence *evidence, const struct event *event)
 {
-	const char *kind = json_text(event, "event");
+	const char *kind = event->kind;
 
 	evidence->renewals += strcmp(kind, "renew") == 0;
 	if (*evidence->frozen && strcmp(kind, "deny") == 0 &&
-		strcmp(json_text(event, "reason"), "frozen") == 0)
-		evidence->denied += (uint64_t)json_int(event, "count", 1);
+		strcmp(event->hold.reason, "frozen") == 0)
+		evidence->denied += (uint64_t)event->count;
 	if (strcmp(kind, "corrupt-break") == 0)
 		stamp_take(evidence->corrupt, event);
 	if (evidence->freezing && strcmp(kind, "freeze") == 0)
@@ -53,8 +54,7 @@ static void evidence_take(struct evidence *evidence, const cJSON *event)
 		if (evidence->lifted || strcmp(kind, "thaw") == 0)
 			stamp_take(evidence->thawed, event);
 	}
-	if (strcmp(kind, "auto-prune") == 0 && evidence->victim &&
-		json_int(event, "pid", 0) == evidence->victim)
+	if (strcmp(kind, "auto-prune") == 0 && evidence->victim && event->pid == evidence->victim)
 		stamp_take(evidence->recovered, event);
 }
 
@@ -86,43 +86,43 @@ static struct happening *watch_place(struct watch *watch, const char *kind, cons
 }
 
 /* The words of an event that fit beside a picture: "deny frozen", "freeze 10 s". */
-static void event_shorten(struct happening *happening, const cJSON *event)
+static void event_shorten(struct happening *happening, const struct event *event)
 {
-	int64_t ttl = json_int(event, "ttl_ms", -1);
+	int64_t ttl = event->hold.ttl_ms;
 	char time[DURATION_TEXT] = "";
 
 	if (ttl >= 0 && !*happening->reason)
 		duration_spell(time, ttl);
 	snprintf(happening->text, sizeof(happening->text), "%s %s%s", happening->kind,
 		happening->reason, time);
-	happening->pid = (pid_t)json_int(event, "pid", 0);
+	happening->pid = (pid_t)event->hold.pid;
 }
 
-static void happening_take(struct watch *watch, const cJSON *event)
+static void happening_take(struct watch *watch, const struct event *event)
 {
-	const char *ts = json_text(event, "ts");
+	const char *ts = event->ts;
 	struct happening new, *place;
 
-	snprintf(new.kind, sizeof(new.kind), "%s", json_text(event, "event"));
-	snprintf(new.reason, sizeof(new.reason), "%s", json_text(event, "reason"));
+	snprintf(new.kind, sizeof(new.kind), "%s", event->kind);
+	snprintf(new.reason, sizeof(new.reason), "%s", event->hold.reason);
 	place = watch_place(watch, new.kind, new.reason);
 	memcpy(place->kind, new.kind, sizeof(new.kind));
 	memcpy(place->reason, new.reason, sizeof(new.reason));
 	snprintf(place->time, sizeof(place->time), "%.8s", strlen(ts) > 11 ? ts + 11 : ts);
 	event_shorten(place, event);
 	place->red = event_is_red(event);
-	place->count += (uint64_t)json_int(event, "count", 1);
+	place->count += (uint64_t)event->count;
 }
 
 static void watch_line(struct watch *watch, const char *line)
 {
-	cJSON *event = line_is_routine(line) ? NULL : json_parse(line);
+	struct event *event = line_is_routine(line) ? NULL : event_parse(line);
 
 	if (event && mosaic_concerned(watch->mosaic, event)) {
 		evidence_take(&watch->evidence, event);
 		happening_take(watch, event);
 	}
-	cJSON_Delete(event);
+	view_free(event);
 }
 
 /* ---- the status ---- */
@@ -150,26 +150,26 @@ static void waiters_cut(struct watch *watch, char *text)
 	memmove(from, to, strlen(to) + 1);
 }
 
-static void status_take(struct watch *watch, const cJSON *status)
+static void status_take(struct watch *watch, const struct lock_view *status)
 {
-	const cJSON *holder = json_object(status, "holder"),
-		    *freeze = json_object(status, "freeze");
+	const struct party *holder = status->holder;
+	const struct freeze_view *freeze = status->main_freeze;
 
-	watch->held = holder;
-	snprintf(watch->owner, sizeof(watch->owner), "%s", json_text(holder, "owner"));
-	watch->pid = (pid_t)json_int(holder, "pid", 0);
-	watch->left_ms = json_int(holder, "remaining_ms", -1);
+	watch->held = status->holders;
+	snprintf(watch->owner, sizeof(watch->owner), "%s", holder->by.owner);
+	watch->pid = (pid_t)holder->by.pid;
+	watch->left_ms = holder->left_ms;
 	watch->frozen = freeze;
-	watch->frozen_all = strcmp(json_text(freeze, "name"), "@all") == 0;
-	snprintf(watch->freezer, sizeof(watch->freezer), "%s", json_text(freeze, "owner"));
-	watch->thaw_ms = json_int(freeze, "remaining_ms", 0);
+	watch->frozen_all = freeze && strcmp(freeze->name, "@all") == 0;
+	snprintf(watch->freezer, sizeof(watch->freezer), "%s", freeze ? freeze->by.owner : "");
+	watch->thaw_ms = freeze ? freeze->left_ms : 0;
 }
 
 static void watch_status(struct watch *watch)
 {
 	const struct mosaic *mosaic = watch->mosaic;
 	char path[PATH_MAX], *text = NULL;
-	cJSON *status = NULL;
+	struct lock_view *status = NULL;
 
 	errno = ENAMETOOLONG;
 	if (mount_status_path(watch->mount, mosaic->name, path) == 0)
@@ -177,14 +177,14 @@ static void watch_status(struct watch *watch)
 	if (text) {
 		errno = EBADMSG;
 		waiters_cut(watch, text);
-		status = json_parse(text);
+		status = lock_decode(json_parse(text));
 	}
 	watch->error = status ? 0 : errno;
 	if (status) {
 		watch->seen_ms = monotonic_ms();
 		status_take(watch, status);
 	}
-	cJSON_Delete(status);
+	view_free(status);
 	free(text);
 }
 

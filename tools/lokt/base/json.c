@@ -98,9 +98,11 @@ cJSON *json_parse(const char *text)
 
 	if (copy)
 		bytes_restore(copy);
+	errno = 0;
 	object = json_parse_exact(copy ? copy : text);
 	free(copy);
-	if (object && !cJSON_IsObject(object)) {
+	if (!cJSON_IsObject(object)) {
+		errno = errno == ENOMEM ? ENOMEM : EBADMSG;
 		cJSON_Delete(object);
 		return NULL;
 	}
@@ -170,11 +172,8 @@ cJSON *json_read(const char *path)
 
 	if (!text)
 		return NULL;
-	errno = 0;
 	object = json_parse(text);
 	free(text);
-	if (!object && errno != ENOMEM)
-		errno = EBADMSG;
 	return object;
 }
 
@@ -196,9 +195,9 @@ cJSON *json_read_raw(const char *path)
 
 /* Does what cJSON_GetObjectItemCaseSensitive() does, but calls strcmp() only for a key that begins alike. `lokt audit` looks
  * up about a hundred keys in each line. */
-static const cJSON *member_find(const cJSON *object, const char *key)
+cJSON *json_member(const cJSON *object, const char *key)
 {
-	for (const cJSON *item = object ? object->child : nullptr; item && item->string;
+	for (cJSON *item = object ? object->child : nullptr; item && item->string;
 		item = item->next)
 		if (item->string[0] == key[0] && strcmp(item->string, key) == 0)
 			return item;
@@ -207,7 +206,7 @@ static const cJSON *member_find(const cJSON *object, const char *key)
 
 const char *json_text(const cJSON *object, const char *key)
 {
-	const cJSON *item = member_find(object, key);
+	const cJSON *item = json_member(object, key);
 
 	return cJSON_IsString(item) ? item->valuestring : "";
 }
@@ -219,36 +218,33 @@ bool json_is(const cJSON *object, const char *key, const char *text)
 
 bool json_true(const cJSON *object, const char *key)
 {
-	return cJSON_IsTrue(member_find(object, key));
+	return cJSON_IsTrue(json_member(object, key));
 }
 
 int json_count(const cJSON *object, const char *key)
 {
-	return cJSON_GetArraySize(member_find(object, key));
+	return cJSON_GetArraySize(json_member(object, key));
+}
+
+int64_t json_integer(const cJSON *item, int64_t otherwise)
+{
+	if (!cJSON_IsNumber(item) || item->valuedouble < -9e18 || item->valuedouble > 9e18)
+		return otherwise;
+	/* json_parse_exact() keeps the digits of an integer that a double would round. */
+	return item->valuestring ? strtoll(item->valuestring, nullptr, 10)
+				 : (int64_t)item->valuedouble;
 }
 
 int64_t json_int(const cJSON *object, const char *key, int64_t otherwise)
 {
-	const cJSON *item = member_find(object, key);
-
-	if (!cJSON_IsNumber(item) || item->valuedouble < -9e18 || item->valuedouble > 9e18)
-		return otherwise;
-	return (int64_t)item->valuedouble;
+	return json_integer(json_member(object, key), otherwise);
 }
 
 const cJSON *json_object(const cJSON *object, const char *key)
 {
-	const cJSON *item = member_find(object, key);
+	const cJSON *item = json_member(object, key);
 
 	return cJSON_IsObject(item) ? item : NULL;
-}
-
-void json_names(char *out, size_t room, const cJSON *object)
-{
-	snprintf(out, room, "%s", json_text(object, "name"));
-	json_each(item, object, "names")
-		if (cJSON_IsString(item))
-			text_append(out, room, "%s%s", *out ? "+" : "", item->valuestring);
 }
 
 int json_copy(const char *path)

@@ -19,7 +19,7 @@ struct text;
 	json_each_in(item, cJSON_GetObjectItemCaseSensitive(object, key))
 
 /* Parses one JSON object and cleans every string in it (text_clean), so that all of it may go to
- * a terminal. Paths become spellings (spelling.h). The caller deletes it. NULL if `text` is anything else. */
+ * a terminal. Paths become spellings (spelling.h). The caller deletes it. NULL with errno set; EBADMSG if `text` is anything else. */
 cJSON *json_parse(const char *text);
 
 /* Reads a whole file that holds one object. NULL with errno set; EBADMSG if it is not one. */
@@ -30,6 +30,9 @@ cJSON *json_read_raw(const char *path);
 
 /* Reads all of the file at `path`, NUL-terminated; the caller frees it. NULL with errno set. */
 char *json_slurp(const char *path);
+
+/* Returns a member, or NULL. `object` may be NULL, here and below. */
+cJSON *json_member(const cJSON *object, const char *key);
 
 /* A member as text; "" if there is none. */
 const char *json_text(const cJSON *object, const char *key);
@@ -43,14 +46,14 @@ bool json_true(const cJSON *object, const char *key);
 /* Returns the length of a member that is an array, or 0 if there is none. */
 int json_count(const cJSON *object, const char *key);
 
-/* A member as a number; `otherwise` if there is none. Exact up to 2^53. */
+/* Returns the value of a number, or `otherwise` if `item` is none. */
+int64_t json_integer(const cJSON *item, int64_t otherwise);
+
+/* A member as a number; `otherwise` if there is none. */
 int64_t json_int(const cJSON *object, const char *key, int64_t otherwise);
 
 /* A member that is an object; NULL if there is none, or it is null. */
 const cJSON *json_object(const cJSON *object, const char *key);
-
-/* Writes the member `names`, joined by '+', or else the member `name`, into `room` bytes. */
-void json_names(char *out, size_t room, const cJSON *object);
 
 /* Copies the file at `path`, one JSON object, to standard output as it is, with a newline at its
  * end. Returns 0 or an errno. */

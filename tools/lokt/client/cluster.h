@@ -7,58 +7,55 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <cjson/cJSON.h>
+#include "client/view/view.h"
 
 struct mount;
 
 #define CLUSTER_TEXT 512 /* the buffer size for cluster_trouble() */
 
-/* Returns the host of a holder, waiter, freeze, file or event. Returns NULL on a single host. */
-const char *host_of(const cJSON *item);
-
 /* Appends " on HOST" to `out`, with the host of a holder, waiter, freeze, file or event. Appends nothing on a single
  * host. */
-void host_append(char *out, size_t room, const cJSON *item);
+void host_append(char *out, size_t room, const struct origin *by);
 
-/* Returns true if `item`, such as a lease in the status, comes from another host. It compares host names, so an item from
+/* Returns true if `by`, such as the taker of a lease, comes from another host. It compares host names, so an item from
  * before this host's reboot still counts as this host's. */
-bool host_is_other(const struct mount *mount, const cJSON *item);
+bool host_is_other(const struct mount *mount, const struct origin *by);
 
-/* Returns true if `name` is this host's name in the cluster. `cluster` is the object "cluster" of status.json. */
-bool cluster_is_own_name(const cJSON *cluster, const char *name);
+/* Returns true if `name` is this host's name in the cluster. `cluster` may be NULL. */
+bool cluster_is_own_name(const struct cluster_view *cluster, const char *name);
 
-/* Returns the object "cluster" of status.json, which the caller deletes. Returns NULL if there is none. */
-cJSON *cluster_read(const struct mount *mount);
+/* Returns the cluster in the mount's status, which the caller frees. Returns NULL if there is none. */
+struct cluster_view *cluster_read(const struct mount *mount);
 
 /* Sets `*cluster` to true if the mount is part of a cluster. Returns 0 or an errno. */
 int cluster_detect(const struct mount *mount, bool *cluster);
 
-/* Returns the host in the status object `cluster` whose session has the number `id`, or NULL. */
-const cJSON *cluster_host(const cJSON *cluster, int64_t id);
+/* Returns the host in `cluster` whose session has the number `id`, or NULL. */
+const struct host_view *cluster_host(const struct cluster_view *cluster, int64_t id);
 
-/* Returns the time until the session of a host ends, if the host stays silent. */
-int64_t host_left_ms(const cJSON *host);
+/* Returns the time until the session of a host ends, if the host stays silent. Returns 0 for NULL. */
+int64_t host_left_ms(const struct host_view *host);
 
 /* Among the hosts in the state "silent", returns the host whose session ends last, or NULL if no host is silent. Sets
  * `*count` to the number of silent hosts. */
-const cJSON *cluster_silent(const cJSON *cluster, int *count);
+const struct host_view *cluster_silent(const struct cluster_view *cluster, int *count);
 
 /* Returns true if a host with this name has a session. */
-bool cluster_has_name(const cJSON *cluster, const char *name);
+bool cluster_has_name(const struct cluster_view *cluster, const char *name);
 
 /* Returns true if the host of a holder or a file has left the cluster: no host with that name has a session. */
-bool host_has_left(const struct mount *mount, const cJSON *item);
+bool host_has_left(const struct mount *mount, const struct origin *by);
 
 /* Returns true if this host's server has not loaded the cluster's state from etcd. The server is either still loading, or
  * has stopped before the load was complete. */
-bool cluster_is_unread(const cJSON *cluster);
+bool cluster_is_unread(const struct cluster_view *cluster);
 
 /* Writes why this host is not serving, and the age of its copy of the cluster's state. Returns false if the host is serving,
  * or `cluster` is NULL. */
-bool cluster_trouble(char out[CLUSTER_TEXT], const cJSON *cluster);
+bool cluster_trouble(char out[CLUSTER_TEXT], const struct cluster_view *cluster);
 
 /* Warns on standard error if this host is not serving, and says why. Otherwise it warns if other hosts are silent. */
-void cluster_warn(const cJSON *cluster);
+void cluster_warn(const struct cluster_view *cluster);
 
 /* Reads the mount's cluster status, and warns on standard error if this host does not serve or other hosts are silent. */
 void cluster_warn_mount(const struct mount *mount);

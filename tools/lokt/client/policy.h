@@ -8,27 +8,27 @@
 
 #include <stdbool.h>
 
-#include <cjson/cJSON.h>
+#include "client/view/view.h"
 
-#include "prefix_index.h"
+struct prefix_index {
+	struct prefix_entry *all;
+	size_t count;
+};
 
-/* A mount's declarations and freezes, for lookups by name. The caller sets `records` and `status` and keeps owning them;
- * either may be NULL. The indexes `declared` and `freezes` must start as zeros. */
+/* A mount's declarations and freezes, indexed by name. A zeroed policy has none. */
 struct policy {
-	const cJSON *records; /* the parsed jobs.json, which has the declarations */
-	const cJSON *status;  /* the parsed status.json, which has the freezes */
 	struct prefix_index declared, freezes;
 };
 
-/* Builds the indexes that speed up the policy's lookups, for a caller with many names. Call policy_finish() afterwards. */
-void policy_index(struct policy *policy);
+/* Indexes the declarations in `records` and the list `freezes`, which must outlive the result. Either may be NULL. Call
+ * policy_finish() afterwards. */
+struct policy policy_make(const struct records *records, const struct freeze_view *freezes);
 
-/* Frees the indexes that policy_index() has built. */
 void policy_finish(struct policy *policy);
 
 /* Returns the declaration that governs `name`, which is a lock name or a prefix such as "prod-*". An exact match wins, and
  * then the longest declared prefix. Returns NULL if there is none. */
-const cJSON *policy_declared(const struct policy *policy, const char *name);
+const struct declaration *policy_declared(const struct policy *policy, const char *name);
 
 /* Returns true if a freeze on `pattern` applies to `name`. If `name` is a prefix, the freeze must cover every name with that
  * prefix. Pass true for `spares` if the freeze skips names that are declared for other teams. */
@@ -37,13 +37,15 @@ bool policy_reaches(
 
 /* Returns true if `freeze`, from the status, applies to the name `pattern`. If `pattern` is a prefix, it is enough that the
  * freeze applies to some name with that prefix. */
-bool policy_touches(const struct policy *policy, const cJSON *freeze, const char *pattern);
+bool policy_touches(
+	const struct policy *policy, const struct freeze_view *freeze, const char *pattern);
 
 /* Iterates over the freezes that apply to `name`. Pass NULL as `freeze` to get the first, and the previous result to get the
  * next. Returns NULL at the end. */
-const cJSON *policy_freeze_next(const struct policy *policy, const char *name, const cJSON *freeze);
+const struct freeze_view *policy_freeze_next(
+	const struct policy *policy, const char *name, const struct freeze_view *freeze);
 
 /* Among the freezes that apply to `name`, returns the freeze that ends last. Returns NULL if none applies. */
-const cJSON *policy_freeze(const struct policy *policy, const char *name);
+const struct freeze_view *policy_freeze(const struct policy *policy, const char *name);
 
 #endif

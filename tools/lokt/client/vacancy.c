@@ -9,9 +9,9 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "base/json.h"
 #include "base/moment.h"
 #include "base/system.h"
+#include "client/view/view.h"
 #include "core/base/ioctls.h"
 #include "client/mount/mount.h"
 
@@ -21,13 +21,13 @@
 /* A daemon counts as just started for this long, because it replays its log before it begins to drop holds. */
 #define YOUNG_MS 30000
 
-int orphan_suspect_ask(const struct mount *mount, const cJSON *holder)
+int orphan_suspect_ask(const struct mount *mount, const struct party *holder)
 {
-	const uint64_t token = (uint64_t)json_int(holder, "token", 0);
+	const uint64_t token = (uint64_t)holder->token;
 	char path[PATH_MAX];
 	int fd, pid;
 
-	if (!json_true(holder, "orphan") || json_int(holder, "kept_by", 0) > 0 ||
+	if (holder->state != PARTY_ORPHAN || holder->kept_by > 0 ||
 		mount_path(mount, "", "renew", path) != 0)
 		return 0;
 	if ((fd = open(path, O_RDONLY | O_CLOEXEC)) < 0)
@@ -38,37 +38,37 @@ int orphan_suspect_ask(const struct mount *mount, const cJSON *holder)
 	return pid;
 }
 
-/* Returns EINPROGRESS if a hold of the lock may be about to end, another errno if the daemon does not say, or else 0. */
-static int lock_doubt(const struct mount *mount, const cJSON *lock)
+/* Returns EINPROGRESS if a hold of the locks may be about to end, another errno if the daemon does not say, or else 0. */
+static int locks_doubt(const struct mount *mount, const struct lock_view *locks)
 {
-	json_each(holder, lock, "holders") {
-		const int pid = orphan_suspect_ask(mount, holder);
+	view_each_in(lock, locks)
+		view_each(holder, lock, holders) {
+			const int pid = orphan_suspect_ask(mount, holder);
 
-		if (pid < 0)
-			return -pid;
-	}
+			if (pid < 0)
+				return -pid;
+		}
 	return 0;
 }
 
 static int status_doubt(const struct mount *mount, const char *name)
 {
-	cJSON *status = mount_status_read(mount, name);
-	int doubt = lock_doubt(mount, status);
+	struct lock_view *lock = name ? lock_status_read(mount, name) : nullptr;
+	struct mount_view *all = name ? nullptr : mount_status_read(mount);
+	const int doubt = locks_doubt(mount, all ? all->locks : lock);
 
-	json_each(lock, status, "locks")
-		if (!doubt)
-			doubt = lock_doubt(mount, lock);
-	cJSON_Delete(status);
+	view_free(lock);
+	view_free(all);
 	return doubt;
 }
 
 static bool mount_is_young(const struct mount *mount)
 {
-	cJSON *summary = mount_summary_read(mount);
-	const char *started = json_text(json_object(summary, "daemon"), "started_ts");
+	struct mount_view *summary = mount_summary_read(mount);
+	const char *started = summary ? summary->daemon.started_ts : "";
 	const bool young = moment_age_ms(started) < YOUNG_MS;
 
-	cJSON_Delete(summary);
+	view_free(summary);
 	return young;
 }
 

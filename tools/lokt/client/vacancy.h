@@ -3,7 +3,7 @@
 #ifndef TOOLS_VACANCY_H
 #define TOOLS_VACANCY_H
 
-#include <cjson/cJSON.h>
+#include "client/view/view.h"
 
 struct mount;
 
@@ -14,6 +14,6 @@ void vacancies_await(const struct mount *mount, const char *name);
 
 /* If `holder`, from a status, is an orphan without `kept_by`, returns the pid of the process that may have its descriptor.
  * Returns 0 if there is none, or a negative errno of SUSPECT_IOCTL. */
-int orphan_suspect_ask(const struct mount *mount, const cJSON *holder);
+int orphan_suspect_ask(const struct mount *mount, const struct party *holder);
 
 #endif

@@ -14,6 +14,7 @@
 #include "client/mount/mount.h"
 #include "client/mount/name.h"
 #include "base/output.h"
+#include "client/view/view.h"
 #include "explain/refusal.h"
 #include "explain/why/reasons.h"
 #include "client/mount/target.h"
@@ -27,17 +28,17 @@
  * lock in use is an error for `command`, since it has no holder but is not free either. */
 static int held_ask(const struct target *target, const char *command, bool *held)
 {
-	cJSON *status;
+	struct lock_view *status;
 
 	if (cluster_confirm(&target->mount, target->name) == CURRENT_UNKNOWN)
 		return CODE_ERROR;
-	status = mount_status(&target->mount, target->name);
+	status = lock_status(&target->mount, target->name);
 	if (!status)
 		return refusal_say(&target->mount, DEED_READ, target->name, errno, 0);
-	*held = json_is(status, "state", "held");
-	const bool unlocked_file = !*held && json_object(status, "file");
+	*held = status->holders;
+	const bool unlocked_file = !*held && status->file.exists;
 
-	cJSON_Delete(status);
+	view_free(status);
 	return unlocked_file && reasons_warn_lockfile(target, command) ? CODE_ERROR : CODE_OK;
 }
 

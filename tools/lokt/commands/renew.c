@@ -8,13 +8,12 @@
 #include "base/args.h"
 #include "base/duration.h"
 #include "client/hold.h"
-#include "client/proc/holder.h"
-#include "base/json.h"
 #include "client/mount/label.h"
 #include "client/lease.h"
 #include "client/mount/mount.h"
 #include "client/mount/name.h"
 #include "base/output.h"
+#include "client/view/view.h"
 #include "explain/leases.h"
 #include "explain/refusal.h"
 #include "client/mount/target.h"
@@ -31,14 +30,14 @@ struct wish {
 /* Says why nothing was renewed. Returns the exit code. */
 static int renew_refuse(const struct wish *wish, int err)
 {
-	cJSON *status = leases_status(&wish->mount, wish->names);
+	struct lock_view *status = leases_status(&wish->mount, wish->names);
 	int code = CODE_NOT_YOURS;
 
 	if (!status) {
 		code = refusal_say(&wish->mount, DEED_READ, wish->names, errno, 0);
 	} else if (err != EPERM && err != ENOENT && err != ESTALE) {
 		code = refusal_say(&wish->mount, DEED_LEASE, wish->names, err, 0);
-	} else if (!json_object(status, "holder")) {
+	} else if (!status->holders) {
 		say("nobody holds %s; take it with:\t%s lock %s%s", wish->names, advice_lokt(),
 			wish->names, lease_terms_text(wish->ttl_ms, wish->label));
 		code = CODE_NOT_FOUND;
@@ -46,7 +45,7 @@ static int renew_refuse(const struct wish *wish, int err)
 		say("%s is %s; only its holder, or a command that runs under that hold, can renew it",
 			wish->names, foreign_text(&wish->mount, status, " to renew"));
 	}
-	cJSON_Delete(status);
+	view_free(status);
 	return code;
 }
 
@@ -70,11 +69,11 @@ static int renew_report(const struct wish *wish, int64_t ttl_ms)
  * renew a lease with another owner label. */
 static bool may_be_hold(const struct wish *wish)
 {
-	cJSON *status = leases_status(&wish->mount, wish->names);
-	const cJSON *holder = json_object(status, "holder");
-	const bool may = status && (!json_is(holder, "kind", "lease") || status_is_pool(status));
+	struct lock_view *status = leases_status(&wish->mount, wish->names);
 
-	cJSON_Delete(status);
+	const bool may = status && (!party_has_lease(status->holder) || status_is_pool(status));
+
+	view_free(status);
 	return may;
 }
 
@@ -82,15 +81,15 @@ static bool may_be_hold(const struct wish *wish)
  * by LOKT_TOKEN, which guard sets. Without a match, the result is the requested TTL. */
 static int64_t hold_ttl_ms(const struct wish *wish)
 {
-	cJSON *status = leases_status(&wish->mount, wish->names);
+	struct lock_view *status = leases_status(&wish->mount, wish->names);
 	const char *token = getenv("LOKT_TOKEN");
-	const bool alone = json_count(status, "holders") == 1;
+	const bool alone = status && status->nholders == 1;
 	int64_t ttl_ms = alone ? -1 : wish->ttl_ms;
 
-	json_each(holder, status, "holders")
-		if (alone || (token && strtoll(token, NULL, 10) == json_int(holder, "token", -1)))
-			ttl_ms = json_int(holder, "ttl_ms", -1);
-	cJSON_Delete(status);
+	view_each(holder, status, holders)
+		if (alone || (token && strtoll(token, NULL, 10) == holder->token))
+			ttl_ms = holder->ttl_ms;
+	view_free(status);
 	return ttl_ms;
 }
 
@@ -110,14 +109,13 @@ static int renew_hold(const struct wish *wish)
 static int64_t grace_ttl_ms(const struct wish *wish)
 {
 	const char *token = getenv("LOKT_TOKEN");
-	cJSON *status = token ? leases_status(&wish->mount, wish->names) : NULL;
+	struct lock_view *status = token ? leases_status(&wish->mount, wish->names) : NULL;
 	int64_t ttl_ms = -1;
 
-	json_each(holder, status, "holders")
-		if (token && holder_has_grace(holder) &&
-			strtoll(token, NULL, 10) == json_int(holder, "token", -1))
-			ttl_ms = json_int(holder, "ttl_ms", -1);
-	cJSON_Delete(status);
+	view_each(holder, status, holders)
+		if (token && party_has_grace(holder) && strtoll(token, NULL, 10) == holder->token)
+			ttl_ms = holder->ttl_ms;
+	view_free(status);
 	return ttl_ms;
 }
 
@@ -125,7 +123,7 @@ static int64_t grace_ttl_ms(const struct wish *wish)
 static int renew_run(const struct wish *wish)
 {
 	struct lease lease;
-	uint64_t ttl_ms = (uint64_t)wish->ttl_ms;
+
 	const int64_t kept_ms = grace_ttl_ms(wish);
 	int err;
 
@@ -142,9 +140,9 @@ static int renew_run(const struct wish *wish)
 	if (err)
 		return renew_refuse(wish, err);
 	lease_host_warn(&wish->mount, &lease, wish->label, "renewed");
-	if (wish->ttl_ms == DURATION_UNSET)
-		json_u64(lease.line, "ttl_ms", &ttl_ms);
-	return renew_report(wish, (int64_t)ttl_ms);
+	return renew_report(wish,
+		wish->ttl_ms == DURATION_UNSET ? grant_terms_parse(lease.line).ttl_ms
+					       : wish->ttl_ms);
 }
 
 /* Checks the NAME and finds the mount. Returns CODE_OK, or the exit code after a message. */

@@ -9,28 +9,27 @@
 #include "base/str.h"
 #include "client/cluster.h"
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/spelling.h"
 #include "base/user.h"
+#include "client/view/view.h"
 #include "obstacle.h"
 #include "ranges.h"
 
-bool event_has_path(const cJSON *event, const char *key, const char *name)
+bool event_path_is(const char *spelling, const char *name)
 {
 	char path[PATH_MAX], lock[SPELLING_ROOM];
-	const char *text = json_text(event, key);
 
-	return *text && spelling_read(path, text) && spelling_of_lock(lock, path) &&
+	return *spelling && spelling_read(path, spelling) && spelling_of_lock(lock, path) &&
 		strcmp(lock, name) == 0;
 }
 
-bool event_concerns(const cJSON *event, const char *name)
+bool event_concerns(const struct event *event, const char *name)
 {
-	if (json_is(event, "name", name) || event_has_path(event, "path", name) ||
-		event_has_path(event, "to", name))
+	if (strcmp(event->hold.name, name) == 0 || event_path_is(event->path, name) ||
+		event_path_is(event->to, name))
 		return true;
-	json_each(item, event, "names")
-		if (cJSON_IsString(item) && strcmp(item->valuestring, name) == 0)
+	view_each(item, event, hold.group)
+		if (strcmp(item->text, name) == 0)
 			return true;
 	return false;
 }
@@ -65,165 +64,161 @@ static void out_add(char *out, const char *format, ...)
 	va_end(args);
 }
 
-static void names_add(char *out, const cJSON *event)
+static void names_add(char *out, const struct event *event)
 {
-	const char *names = names_text(event);
+	const char *names = event->hold.names;
 
 	if (*names)
 		out_add(out, "%-16s", names);
-	if (*json_text(event, "path"))
-		out_add(out, "%-16.256s", json_text(event, "path"));
-	if (*json_text(event, "to"))
-		out_add(out, "to %.256s", json_text(event, "to"));
+	if (*event->path)
+		out_add(out, "%-16.256s", event->path);
+	if (*event->to)
+		out_add(out, "to %.256s", event->to);
 }
 
-static void time_add(char *out, const cJSON *event, const char *key, const char *word)
+static void time_add(char *out, int64_t ms, const char *word)
 {
-	const int64_t ms = json_int(event, key, -1);
-
 	if (ms >= 0)
 		out_add(out, "%s %s", word, duration_text(ms));
 }
 
-static void number_add(char *out, const cJSON *event, const char *key, const char *word)
+static void number_add(char *out, int64_t number, const char *word)
 {
-	int64_t number = json_int(event, key, -1);
-
 	if (number >= 0)
 		out_add(out, "%s %" PRId64, word, number);
 }
 
-static void grant_add(char *out, const cJSON *event, const struct party *party)
+static void grant_add(char *out, const struct event *event)
 {
-	const char *slots = slots_text(party);
+	const char *slots = slots_text(&event->hold);
 
-	number_add(out, event, "token", "token");
-	if (json_is(event, "event", "token-jump"))
-		number_add(out, event, "next_token", "to");
+	number_add(out, event->token, "token");
+	if (event_is(event, "token-jump"))
+		number_add(out, event->next_token, "to");
 	if (*slots)
 		out_add(out, "%.70s", slots);
-	time_add(out, event, "every_ms", "every");
-	if (*json_text(event, "passed"))
-		out_add(out, "passed the freeze %.64s", json_text(event, "passed"));
+	time_add(out, event->hold.every_ms, "every");
+	if (*event->passed)
+		out_add(out, "passed the freeze %.64s", event->passed);
 }
 
 /* A signal is the outcome of a job, or it has killed the holder or the server. */
-static void end_add(char *out, const cJSON *event)
+static void end_add(char *out, const struct event *event)
 {
-	const bool outcome = json_is(event, "event", "release") ||
-		json_is(event, "event", "outcome") || json_int(event, "told", 0) > 0;
+	const bool outcome =
+		event_is(event, "release") || event_is(event, "outcome") || event->told;
 
-	number_add(out, event, "exit", "exit");
-	number_add(out, event, "signal", outcome ? "signal" : "by signal");
+	number_add(out, event->ending.exit, "exit");
+	number_add(out, event->ending.signal, outcome ? "signal" : "by signal");
 }
 
 /* The words of a watch, of a forgotten or acknowledged job, and of a grant that was no run. */
-static void job_add(char *out, const cJSON *event)
+static void job_add(char *out, const struct event *event)
 {
 	char user[USER_TEXT];
 
-	time_add(out, event, "overdue_ms", "overdue after");
-	if (json_int(event, "returned", 0) > 0)
+	time_add(out, event->overdue_ms, "overdue after");
+	if (event->returned)
 		out_add(out, "given back unused");
-	if (!json_is(event, "event", "job-forget") && !json_is(event, "event", "ack"))
+	if (!event_is(event, "job-forget") && !event_is(event, "ack"))
 		return;
-	user_spell(user, json_int(event, "job_uid", json_int(event, "uid", -1)));
-	if (json_is(event, "event", "ack"))
+	user_spell(user, event->job_uid >= 0 ? event->job_uid : event->hold.by.uid);
+	if (event_is(event, "ack"))
 		out_add(out, "the trouble of %s", user);
 	else
-		out_add(out, "the watch and the runs of %s",
-			json_int(event, "all", 0) ? "all users" : user);
+		out_add(out, "the watch and the runs of %s", event->all ? "all users" : user);
 }
 
 /* Adds the lock, and who has acted on it. */
-static void actor_add(char *out, const cJSON *event, const struct party *party)
+static void actor_add(char *out, const struct event *event)
 {
 	names_add(out, event);
-	if (*json_text(event, "label"))
-		out_add(out, "label %.64s", json_text(event, "label"));
-	if (*party->owner)
-		out_add(out, "%s", who_cell(party));
-	if (!*party->host || party->pid > 0) {
-		number_add(out, event, "pid", "pid");
-		host_append(out, EVENT_TEXT, event);
+	if (*event->label)
+		out_add(out, "label %.64s", event->label);
+	if (*event->hold.by.owner)
+		out_add(out, "%s", who_cell(&event->hold.by));
+	if (!*event->hold.by.host || event->pid > 0) {
+		number_add(out, event->pid, "pid");
+		host_append(out, EVENT_TEXT, &event->hold.by);
 	} else {
-		out_add(out, "host %s", party->host);
+		out_add(out, "host %s", event->hold.by.host);
 	}
 }
 
-static void reason_add(char *out, const cJSON *event)
+static void reason_add(char *out, const struct event *event)
 {
-	if (json_int(event, "cooldown", 0) > 0)
+	if (event->cooldown > 0)
 		out_add(out, "%scooldown",
-			json_is(event, "reason", "held") ? "" : "timeout in the ");
-	else if (refusal_of_terms(json_text(event, "reason")))
-		out_add(out, "%s", refusal_of_terms(json_text(event, "reason")));
-	else if (*json_text(event, "reason"))
-		out_add(out, "%.64s", json_text(event, "reason"));
-	if (*json_text(event, "limit"))
-		out_add(out, "%.64s", json_text(event, "limit"));
+			strcmp(event->hold.reason, "held") == 0 ? "" : "timeout in the ");
+	else if (refusal_of_terms(event->hold.reason))
+		out_add(out, "%s", refusal_of_terms(event->hold.reason));
+	else if (*event->hold.reason)
+		out_add(out, "%.64s", event->hold.reason);
+	if (*event->limit)
+		out_add(out, "%.64s", event->limit);
 }
 
 /* Adds the bytes, the mode and the kind of a lock. */
-static void manner_add(char *out, const cJSON *event, const struct party *party)
+static void manner_add(char *out, const struct event *event)
 {
-	if (*range_text(event))
-		out_add(out, "%s", range_text(event));
-	if (json_is(event, "event", "convert"))
-		out_add(out, "to %s", party->shared ? "shared" : "exclusive");
-	else if (party->shared)
+	if (*range_text(&event->range))
+		out_add(out, "%s", range_text(&event->range));
+	if (event_is(event, "convert"))
+		out_add(out, "to %s", event->hold.shared ? "shared" : "exclusive");
+	else if (event->hold.shared)
 		out_add(out, "shared");
-	if (json_is(event, "kind", "lease") || *party->call)
-		out_add(out, "%s", json_text(event, "kind"));
+	if (event->hold.for_lease || *event->hold.call)
+		out_add(out, "%s", event->hold.for_lease ? "lease" : event->hold.call);
 }
 
-void event_spell(char out[EVENT_TEXT], const cJSON *event)
+void event_spell(char out[EVENT_TEXT], const struct event *event)
 {
 	const void *mark = str_mark();
-	const struct party party = party_of(event);
+
 	char user[USER_TEXT];
 
 	*out = '\0';
-	actor_add(out, event, &party);
-	grant_add(out, event, &party);
+	actor_add(out, event);
+	grant_add(out, event);
 	reason_add(out, event);
 	end_add(out, event);
 	job_add(out, event);
-	number_add(out, event, "size", "bytes");
-	time_add(out, event, "waited_ms", "waited");
-	time_add(out, event, "held_ms", "held");
-	time_add(out, event, "ttl_ms", "ttl");
-	if (json_int(event, "by_uid", -1) >= 0) {
-		user_spell(user, json_int(event, "by_uid", -1));
+	number_add(out, event->size, "bytes");
+	time_add(out, event->hold.waited_ms, "waited");
+	time_add(out, event->held_ms, "held");
+	time_add(out, event->hold.ttl_ms, "ttl");
+	if (event->by_uid >= 0) {
+		user_spell(user, event->by_uid);
 		out_add(out, "by %s", user);
 	}
-	number_add(out, event, "by_pid", "by pid");
-	if (json_int(event, "count", 1) != 1)
-		number_add(out, event, "count", "times");
-	manner_add(out, event, &party);
+	number_add(out, event->by_pid, "by pid");
+	if (event->count != 1)
+		number_add(out, event->count, "times");
+	manner_add(out, event);
 	if (*cycle_text(event))
 		out_add(out, "%.512s", cycle_text(event));
-	if (json_is(event, "event", "outcome"))
+	if (event_is(event, "outcome"))
 		out_add(out, "its job keeps the lock");
-	if (*json_text(event, "detail"))
-		out_add(out, "%.128s", json_text(event, "detail"));
+	if (*event->detail)
+		out_add(out, "%.128s", event->detail);
 	str_release(mark);
 }
 
-bool event_is_red(const cJSON *event)
+bool event_is_red(const struct event *event)
 {
-	const char *kind = json_text(event, "event");
+	const char *kind = event->kind;
 	/* Before Linux 6.15 the reason of a normal exit is often "unknown". */
-	const bool killed = json_is(event, "event", "auto-prune") &&
-		!json_is(event, "reason", "exited") && !json_is(event, "reason", "unknown");
-	const bool failed = json_int(event, "exit", 0) > 0 || json_int(event, "signal", 0) > 0;
+	const bool killed = event_is(event, "auto-prune") &&
+		strcmp(event->hold.reason, "exited") != 0 &&
+		strcmp(event->hold.reason, "unknown") != 0;
+	const bool failed = event->ending.exit > 0 || event->ending.signal > 0;
 
 	if (killed || strstr(kind, "-break"))
 		return true;
-	return failed && (event_ends(kind) || json_is(event, "event", "outcome"));
+	return failed && (event_ends(kind) || event_is(event, "outcome"));
 }
 
-const char *event_colour(const cJSON *event)
+const char *event_colour(const struct event *event)
 {
 	static const struct {
 		const char *kind, *colour;
@@ -248,9 +243,9 @@ const char *event_colour(const cJSON *event)
 	};
 
 	if (event_is_red(event))
-		return json_is(event, "event", "corrupt-break") ? "\033[1;31m" : "\033[31m";
+		return event_is(event, "corrupt-break") ? "\033[1;31m" : "\033[31m";
 	for (size_t i = 0; i < sizeof(colours) / sizeof(colours[0]); i++)
-		if (json_is(event, "event", colours[i].kind))
+		if (event_is(event, colours[i].kind))
 			return colours[i].colour;
 	return "";
 }

@@ -4,22 +4,22 @@
 
 #include <stdbool.h>
 
-#include <cjson/cJSON.h>
+#include "client/view/view.h"
 
 /* Returns who has set a freeze, and its freeze label if it has one: "frozen by ada under the label holidays". */
-const char *freeze_by_text(const cJSON *item);
+const char *freeze_by_text(const struct freeze_view *freeze);
 
 /* Describes a freeze: "frozen by ada (new disks), thaws in 7 s". If `scope` is true and the freeze covers a prefix, the
  * whole mount or the pool of a slot, the text also names what is frozen. */
-const char *freeze_text(const cJSON *item, bool scope);
+const char *freeze_text(const struct freeze_view *freeze, bool scope);
 
 /* Returns what a freeze on `name` covers, for use in a sentence: "the whole mount" for @all, and otherwise `name` itself. */
 const char *freeze_what(const char *name);
 
 /* Describes a freeze in a whole sentence: "prod-* is frozen by ada, thaws in 7 s". */
-const char *freeze_sentence(const cJSON *item);
+const char *freeze_sentence(const struct freeze_view *freeze);
 
 /* Returns the arguments that `lokt unfreeze` needs to lift this freeze, quoted for a shell. */
-const char *freeze_operands(const cJSON *item);
+const char *freeze_operands(const struct freeze_view *freeze);
 
 #endif

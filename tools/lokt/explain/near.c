@@ -9,13 +9,13 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/json.h"
 #include "base/output.h"
 #include "base/str.h"
 #include "client/freeze.h"
 #include "client/mount/mount.h"
 #include "client/mount/name.h"
 #include "client/records.h"
+#include "client/view/view.h"
 #include "core/base/word.h"
 
 #define SOURCE_NAMES 2048
@@ -83,13 +83,12 @@ static void folder_add(struct known *known, const struct mount *mount, const cha
  * count. */
 static bool mount_knows(const struct mount *mount, const char *name)
 {
-	cJSON *status = mount_status_read(mount, name);
-	const bool knows = !status || json_object(status, "holder") ||
-		json_count(status, "waiters") > 0 || json_object(status, "cooldown") ||
+	struct lock_view *status = lock_status_read(mount, name);
+	const bool knows = !status || status->holders || status->nwaiters > 0 || status->cooldown ||
 		freezes_have(status, name) ||
-		json_is(json_object(status, "declared"), "name", name);
+		(status->declared && strcmp(status->declared->name, name) == 0);
 
-	cJSON_Delete(status);
+	view_free(status);
 	return knows || records_have(mount, name);
 }
 
@@ -186,12 +185,12 @@ static bool is_cron_namesake(const char *job, const char *name)
 
 static bool is_watched(const struct mount *mount, const char *name)
 {
-	cJSON *records = records_about(mount, name);
+	struct records *records = records_about(mount, name);
 	bool watched = false;
 
-	json_each(record, records, "jobs")
-		watched |= json_is(record, "name", name) && json_object(record, "watch");
-	cJSON_Delete(records);
+	view_each(record, records, jobs)
+		watched |= strcmp(record->name, name) == 0 && record->watched;
+	view_free(records);
 	return watched;
 }
 

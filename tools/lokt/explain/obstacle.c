@@ -5,11 +5,11 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "base/json.h"
 #include "base/prose.h"
 #include "base/str.h"
 #include "client/freeze.h"
 #include "client/mount/request.h"
+#include "client/view/view.h"
 #include "cooldown.h"
 #include "named.h"
 #include "ranges.h"
@@ -17,7 +17,7 @@
 /* Returns "ada (pid 4123)". */
 static const char *claimant_text(const struct party *party)
 {
-	return str("%s (%s)", who_text(party), process_text(party));
+	return str("%s (%s)", who_text(&party->by), process_text(party));
 }
 
 static const char *more_text(int count)
@@ -25,70 +25,64 @@ static const char *more_text(int count)
 	return str_if(count > 1, " and %d more", count - 1);
 }
 
-const char *obstacle_text(const cJSON *status)
+const char *obstacle_text(const struct lock_view *status)
 {
-	const struct lock_view lock = lock_of(status);
-	const struct party *holder = &lock.holder, next = party_of(lock.next);
-	const char *wait = lock.ahead > 1 ? "wait for it first" : "waits for it first";
-	const bool has_room = holder->slots > lock.used || holder->shared;
+	const struct party *holder = status->holder;
+	const char *wait = status->ahead > 1 ? "wait for it first" : "waits for it first";
+	const bool has_room = holder->slots > status->used || holder->shared;
 
-	if (!holder->json)
-		return str_if(lock.next, "free, but %s%s %s", claimant_text(&next),
-			more_text(lock.ahead), wait);
-	return str("%s%s%s%s", holder_text(holder->json), more_text(lock.holders),
-		str_if(holder->slots > 1, ", %" PRId64 " of %" PRId64 " slots", lock.used,
+	if (!status->holders)
+		return str_if(status->front, "free, but %s%s %s", claimant_text(status->front),
+			more_text(status->ahead), wait);
+	return str("%s%s%s%s", holder_text(holder), more_text(status->nholders),
+		str_if(holder->slots > 1, ", %" PRId64 " of %" PRId64 " slots", status->used,
 			holder->slots),
-		str_if(lock.ahead > 0 && has_room, "; %d %s", lock.ahead, wait));
+		str_if(status->ahead > 0 && has_room, "; %d %s", status->ahead, wait));
 }
 
-void removed_print(const cJSON *status, const char *indent)
+void removed_print(const struct lock_view *status, const char *indent)
 {
-	json_each(lock, status, "removed")
-		if (json_object(lock, "holder"))
+	view_each(lock, status, removed)
+		if (lock->holders)
 			prose("%sa removed file of this name is still %s; that does not lock a new file\n",
 				indent, obstacle_text(lock));
 }
 
 /* Describes the first process that lost the lock when this host's cluster session ended, and has not unlocked it yet.
  * The words follow "NAME is". Returns "" if there is no such process. */
-static const char *lost_text(const cJSON *status)
+static const char *lost_text(const struct lock_view *status)
 {
-	const struct party lost =
-		party_of(cJSON_GetArrayItem(cJSON_GetObjectItem(status, "lost_locks"), 0));
-
-	return str_if(lost.json,
+	return str_if(status->lost,
 		"in use on this host (%s lost it with the session and has not unlocked it)",
-		process_text(&lost));
+		process_text(status->lost));
 }
 
-void lost_print(const cJSON *status, const char *indent)
+void lost_print(const struct party *first, const char *indent)
 {
-	json_each(item, status, "lost_locks") {
-		const struct party lost = party_of(item);
-		const int64_t waiting = json_int(item, "waiters", 0);
-		const char *part = *slots_text(&lost) ? slots_text(&lost) : ranges_text(item);
+	view_each_in(lost, first) {
+		const int64_t waiting = lost->waiting;
+		const char *part = *slots_text(lost) ? slots_text(lost) : ranges_text(lost);
 
 		prose("%s%s%s lost its %slock on %s with the session and has not unlocked it; "
 		      "this host keeps other %s out%s\n",
-			indent, process_text(&lost),
-			lost.dead ? " (ended; another process has its descriptor)" : "",
-			lost.shared ? "shared " : "",
-			str_join(" of ", part, json_text(item, "name")),
-			lost.shared ? "writers" : "processes",
+			indent, process_text(lost),
+			lost->dead ? " (ended; another process has its descriptor)" : "",
+			lost->shared ? "shared " : "", str_join(" of ", part, lost->name),
+			lost->shared ? "writers" : "processes",
 			str_if(waiting > 0, " (%" PRId64 " waiting)", waiting));
 	}
 }
 
-const char *cycle_text(const cJSON *event)
+const char *cycle_text(const struct event *event)
 {
 	const char *text = "";
 
-	json_each(step, event, "cycle") {
-		const bool far = json_int(step, "host_id", 0) != json_int(event, "host_id", 0);
+	view_each(step, event, cycle) {
+		const bool far = step->host_id != event->hold.by.host_id;
 
 		text = str_join(", ", text,
-			str("pid %" PRId64 "%s waits for %s", json_int(step, "pid", 0),
-				far ? " on another host" : "", json_text(step, "name")));
+			str("pid %" PRId64 "%s waits for %s", step->pid,
+				far ? " on another host" : "", step->name));
 	}
 	return text;
 }
@@ -110,10 +104,9 @@ static const char *group_size_text(const struct request *request, int64_t slots)
 
 /* Explains that the request's number of slots differs from the declared one, in words that follow "NAME is". Returns ""
  * if the numbers agree, or none is declared. */
-static const char *size_text(const cJSON *declared, const struct request *request)
+static const char *size_text(const struct declaration *declared, const struct request *request)
 {
-	const int64_t slots = json_int(declared, "slots", 0);
-	const char *pattern = json_text(declared, "name");
+	const int64_t slots = declared ? declared->slots : 0;
 	const char *todo = str("to be its only holder, use --take %" PRId64, slots);
 
 	if (!slots || has_size(request, slots))
@@ -125,7 +118,7 @@ static const char *size_text(const cJSON *declared, const struct request *reques
 	else if (request->slots > 1 || strchr(request->names, '+'))
 		todo = str("use --slots %" PRId64, slots);
 	return str("declared with %" PRId64 " slot%s%s, but you asked for %s; %s", slots,
-		str_plural(slots), str_if(strchr(pattern, '*'), " (as %s)", pattern),
+		str_plural(slots), str_if(strchr(declared->name, '*'), " (as %s)", declared->name),
 		request->shared ? "--shared" : str("%" PRIu64, request->slots ? request->slots : 1),
 		todo);
 }
@@ -133,23 +126,23 @@ static const char *size_text(const cJSON *declared, const struct request *reques
 /* Like size_text(), but compares the request with the number of slots that the lock's holder or first waiter uses. */
 static const char *mismatch_text(const struct lock_view *lock, const struct request *request)
 {
-	const cJSON *waiter = cJSON_GetArrayItem(cJSON_GetObjectItem(lock->json, "waiters"), 0);
-	const struct party first = lock->holder.json ? lock->holder : party_of(waiter);
-	const char *group = group_size_text(request, first.slots);
+	const struct party *first = lock->holders ? lock->holder : lock->waiters;
 
-	if (!first.json || has_size(request, first.slots))
+	if (!first || has_size(request, first->slots))
 		return "";
-	if (first.slots > 1)
-		return str("in use with --slots %" PRId64 ", as set by %s; %s", first.slots,
-			claimant_text(&first), *group ? group : "use the same value");
-	return str("in use without --slots, as set by %s; leave it out", claimant_text(&first));
+	const char *group = group_size_text(request, first->slots);
+
+	if (first->slots > 1)
+		return str("in use with --slots %" PRId64 ", as set by %s; %s", first->slots,
+			claimant_text(first), *group ? group : "use the same value");
+	return str("in use without --slots, as set by %s; leave it out", claimant_text(first));
 }
 
 /* Returns a text that says that a pool has some free slots, but fewer than `take`. Returns "" if that is not the
  * case. */
 static const char *shortage_text(const struct lock_view *lock, uint64_t take)
 {
-	const int64_t left = lock->holder.json ? lock->holder.slots - lock->used : 0;
+	const int64_t left = lock->holders ? lock->holder->slots - lock->used : 0;
 
 	return str_if(left > 0 && (uint64_t)left < take,
 		"%" PRId64 " free is too few for --take %" PRIu64, left, take);
@@ -159,47 +152,46 @@ static const char *shortage_text(const struct lock_view *lock, uint64_t take)
  * holder is named instead, unless the request was refused as frozen (EBUSY). If the request was refused as frozen or
  * has nothing else to wait for, the result may be a freeze that it asked to ignore: the user lacks the right to ignore
  * that freeze. */
-static const cJSON *freeze_blame(
+static const struct freeze_view *freeze_blame(
 	const struct lock_view *lock, const struct request *request, int err)
 {
-	const cJSON *freeze = freezes_last(lock->json, request->ignore);
+	const struct freeze_view *freeze = freezes_last(lock, request->ignore);
 	const bool cooling = request->every_ms && lock->cooldown;
 	const bool stopped =
 		err == EBUSY || (request->thaw && !cooling && !strchr(request->names, '+'));
 
-	if (err != EBUSY && lock->holder.json && !named_is_pool(lock->json))
+	if (err != EBUSY && lock->holders && !named_is_pool(lock))
 		return NULL;
-	return freeze || !stopped ? freeze : lock->freeze.json;
+	return freeze || !stopped ? freeze : lock->freeze;
 }
 
-static const char *frozen_text(const cJSON *freeze, const char *ignore)
+static const char *frozen_text(const struct freeze_view *freeze, const char *ignore)
 {
 	return str("%s%s", freeze_text(freeze, true),
-		str_if(ignore && json_is(freeze, "label", ignore),
+		str_if(ignore && strcmp(freeze->label, ignore) == 0,
 			"; you lack the right to ignore that freeze"));
 }
 
-const char *reason_text(const cJSON *status, const struct request *request, int err)
+const char *reason_text(const struct lock_view *status, const struct request *request, int err)
 {
-	const struct lock_view lock = lock_of(status);
-	const cJSON *freeze = freeze_blame(&lock, request, err);
-	const char *size = size_text(lock.declared, request), *held = obstacle_text(status);
+	const struct freeze_view *freeze = freeze_blame(status, request, err);
+	const char *size = size_text(status->declared, request), *held = obstacle_text(status);
 	const char *named = named_reason_text(status, request, err);
 
 	if (*named)
 		return named;
 	if (err == EINVAL)
-		return *size ? size : mismatch_text(&lock, request);
+		return *size ? size : mismatch_text(status, request);
 	if (freeze)
 		return frozen_text(freeze, request->ignore);
 	if (err == EBUSY)
 		return "";
 	if (named_is_pool(status))
 		return lost_text(status);
-	if (request->every_ms && lock.cooldown)
+	if (request->every_ms && status->cooldown)
 		return str_join(
-			", and ", lock.holder.json ? held : "", cooldown_text(lock.cooldown));
+			", and ", status->holders ? held : "", cooldown_text(status->cooldown));
 	if (!*held)
 		return lost_text(status);
-	return str_join("; ", held, shortage_text(&lock, request->take));
+	return str_join("; ", held, shortage_text(status, request->take));
 }

@@ -3,29 +3,25 @@
 #ifndef TOOLS_PARTY_H
 #define TOOLS_PARTY_H
 
-#include "client/view.h"
+#include "client/view/view.h"
 
 /* Returns the owner label of a holder or waiter. If the label is another user's name, the real user comes first:
  * "ada [label root]". */
-const char *who_text(const struct party *party);
+const char *who_text(const struct origin *by);
 
 /* Returns the name of a holder or waiter for a table cell or an event line. On a terminal that is who_text(). In a pipe it
  * is the plain owner label, which scripts rely on. */
-const char *who_cell(const struct party *party);
+const char *who_cell(const struct origin *by);
 
 /* Names the host of a holder or waiter, as in " on web1". Returns "" outside a cluster. */
-const char *host_text(const struct party *party);
+const char *host_text(const struct origin *by);
 
 /* Names the process of a holder or waiter: "pid 4123", "lease", or "a process that the daemon cannot see". In a cluster,
  * " on HOST" follows. */
 const char *process_text(const struct party *party);
 
-/* Returns the lock names in an item of the status or the audit log, joined by '+', such as "a+b". It reads both the member
- * "names" and the single "name" that an event, a freeze or a lost lock may have. */
-const char *names_text(const cJSON *item);
-
-/* Does the same, but returns "" if the names are only one pool and its named slots, which slots_text() describes. */
-const char *group_text(const cJSON *item);
+/* Returns the names of a party's locks, joined by '+', or "" if they are only one pool and its named slots, which slots_text() describes. */
+const char *group_text(const struct party *party);
 
 /* Returns the slot numbers that a holder has in the pool `name`, such as "0,1" or "0-5,7". If `name` is NULL, it lists the
  * numbers for all of the holder's pools. */
@@ -47,9 +43,9 @@ const char *holder_reason_text(const struct party *holder);
 const char *keeper_text(const struct party *holder);
 
 /* Describes a holder from a lock's status: "held by ada (pid 4123, 41 s, expires in 19 s)". */
-const char *holder_text(const cJSON *item);
+const char *holder_text(const struct party *holder);
 
 /* Returns "exited with 3" or "killed by signal 9", if an event or a cooldown says how its job ended. */
-const char *outcome_text(const cJSON *item);
+const char *outcome_text(struct ending ending);
 
 #endif

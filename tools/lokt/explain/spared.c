@@ -1,30 +1,35 @@
 /* See spared.h. */
 #include "spared.h"
 
-#include "base/json.h"
 #include "base/output.h"
 #include "client/declared.h"
 #include "client/freeze.h"
 #include "client/policy.h"
+#include "client/view/view.h"
 #include "frozen.h"
 
-static bool is_spared(const cJSON *freeze, const cJSON *jobs, const char *name)
+static bool is_spared(
+	const struct freeze_view *freeze, const struct policy *policy, const char *name)
 {
-	const char *prefix = json_text(freeze, "name");
-
-	return freeze_covers(prefix, name) &&
-		!policy_reaches(&(struct policy){.records = jobs}, prefix,
-			json_true(freeze, "spares"), name);
+	return freeze_covers(freeze->name, name) &&
+		!policy_reaches(policy, freeze->name, freeze->spares, name);
 }
 
-void spared_say(const cJSON *freeze, const cJSON *jobs, const cJSON *before)
+void spared_say(
+	const struct freeze_view *freeze, const struct records *jobs, const struct records *before)
 {
-	json_each(declared, jobs, "declared") {
-		const char *name = json_text(declared, "name");
+	if (!freeze || !freeze->spares)
+		return;
+	struct policy now = policy_make(jobs, nullptr), earlier = policy_make(before, nullptr);
 
-		if (is_spared(freeze, jobs, name) && !is_spared(freeze, before, name))
+	view_each(declared, jobs, declared) {
+		const char *name = declared->name;
+
+		if (is_spared(freeze, &now, name) && !is_spared(freeze, &earlier, name))
 			say("the freeze %s does not reach %s, which has a declaration of its own; "
 			    "%s can freeze that too",
 				freeze_operands(freeze), name, declared_freezers(declared).text);
 	}
+	policy_finish(&now);
+	policy_finish(&earlier);
 }

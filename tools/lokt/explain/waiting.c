@@ -11,14 +11,13 @@
 #include "client/cluster.h"
 #include "client/hold.h"
 #include "base/duration.h"
-#include "base/json.h"
 #include "client/mount/caller.h"
-#include "client/proc/holder.h"
 #include "client/mount/mount.h"
 #include "base/output.h"
 #include "client/proc/process.h"
 #include "base/str.h"
 #include "client/mount/request.h"
+#include "client/view/view.h"
 #include "named.h"
 
 /* Only the first FRONT waiters print a new notice when the holder changes, so that a long queue does not flood a
@@ -33,28 +32,25 @@
 
 /* Removes the process `waiter`, and all waiters behind it, from the queue in `status`, because they do not block it.
  * Returns false if the queue does not have that pid, as happens in a container. */
-static bool queue_cut(cJSON *status, pid_t waiter)
+static bool queue_cut(struct lock_view *status, pid_t waiter)
 {
-	cJSON *waiters = cJSON_GetObjectItemCaseSensitive(status, "waiters");
-	int before = 0;
+	struct party **at = &status->waiters;
 
-	json_each_in(item, waiters) {
-		if (json_int(item, "pid", 0) == (int64_t)waiter && !host_is_remote(item))
-			break;
-		before++;
-	}
-	const bool found = before < cJSON_GetArraySize(waiters);
+	while (*at && ((*at)->by.pid != waiter || (*at)->by.remote))
+		at = &(*at)->next;
+	const bool found = *at != nullptr;
 
-	while (cJSON_GetArraySize(waiters) > before)
-		cJSON_DeleteItemFromArray(waiters, before);
+	*at = nullptr;
+	lock_settle(status);
 	return found;
 }
 
 /* Returns the waiter's place in the queue, such as ", with 2 ahead of you". `found` is the result of queue_cut(), which
  * must have run on `status`. Returns "" if the waiter was not found, or standard error is not a terminal. */
-static const char *place_text(const struct waiting *waiting, const cJSON *status, bool found)
+static const char *place_text(
+	const struct waiting *waiting, const struct lock_view *status, bool found)
 {
-	const int ahead = lock_of(status).ahead;
+	const int ahead = status->ahead;
 
 	if (!waiting->news || !found)
 		return "";
@@ -63,13 +59,13 @@ static const char *place_text(const struct waiting *waiting, const cJSON *status
 
 /* Returns true if a notice is due, and sets the pause until the next check. Each check reads the whole queue, so the
  * further back a waiter is, the less often it checks. That limits the load that a long queue causes. */
-static bool news_update(struct waiting_news *news, const cJSON *status, bool found)
+static bool news_update(struct waiting_news *news, const struct lock_view *status, bool found)
 {
-	const int ahead = lock_of(status).ahead - !found;
+	const int ahead = status->ahead - !found;
 	uint64_t holders = 0;
 
-	json_each(holder, status, "holders")
-		holders = holders * 31 + (uint64_t)json_int(holder, "token", 0);
+	view_each(holder, status, holders)
+		holders = holders * 31 + (uint64_t)holder->token;
 	const bool due = !news->told || (ahead < FRONT && holders != news->holders);
 
 	if (due)
@@ -81,27 +77,27 @@ static bool news_update(struct waiting_news *news, const cJSON *status, bool fou
 	return due;
 }
 
-static bool list_has(const cJSON *status, const char *key, pid_t pid)
+static bool list_has(const struct party *first, pid_t pid)
 {
-	json_each(item, status, key)
-		if (json_int(item, "pid", 0) == (int64_t)pid && !host_is_remote(item))
+	view_each_in(item, first)
+		if (item->by.pid == (int64_t)pid && !item->by.remote)
 			return true;
 	return false;
 }
 
 /* Returns true if the waiter has got the lock meanwhile. A lease of guard --grace is recognized by its owner label,
  * which is unique to one run. That also works in a container, where the pid differs. */
-static bool is_granted(const cJSON *status, const struct request *request, pid_t waiter)
+static bool is_granted(const struct lock_view *status, const struct request *request, pid_t waiter)
 {
-	json_each(holder, status, "holders")
-		if (holder_has_grace(holder) && json_is(holder, "owner", request->owner))
+	view_each(holder, status, holders)
+		if (party_has_grace(holder) && strcmp(holder->by.owner, request->owner) == 0)
 			return true;
-	return list_has(status, "holders", waiter) && !list_has(status, "waiters", waiter);
+	return list_has(status->holders, waiter) && !list_has(status->waiters, waiter);
 }
 
 /* Returns true if guard would accept --under-lease with this request, and would then not wait for the user's own lease. It refuses
  * that flag beside --every, --latest and --overdue-after, and beside --grace and --no-fork, which both turn off the TTL. */
-static bool fits_under_lease(const struct request *request, const cJSON *lease)
+static bool fits_under_lease(const struct request *request, const struct party *lease)
 {
 	const bool refused = request->every_ms || request->latest || request->overdue_ms ||
 		request->ttl_ms == DURATION_NONE;
@@ -111,26 +107,26 @@ static bool fits_under_lease(const struct request *request, const cJSON *lease)
 }
 
 /* Returns true if a pool with named slots has enough of them in service for a request, besides `used`. */
-static bool pool_has_others(const cJSON *status, const struct request *request, int used)
+static bool pool_has_others(const struct lock_view *status, const struct request *request, int used)
 {
 	return named_is_pool(status) &&
 		named_count(status).in_service - used >= MAX(1, (int64_t)request->take);
 }
 
 /* Prints "NAME is `text`; waiting". If the user's own lease is in the way, it also says how to release, renew or use that. */
-static void notice_say(
-	const struct waiting *waiting, const cJSON *status, const char *text, const char *place)
+static void notice_say(const struct waiting *waiting, const struct lock_view *status,
+	const char *text, const char *place)
 {
 	const struct request *request = waiting->request;
-	const char *name = json_text(status, "name");
+	const char *name = status->name;
 	struct caller caller;
 
 	caller_find(&caller, waiting->mount, request->owner);
-	const cJSON *own = caller_lease(&caller, status);
-	const bool harmless = waiting->deed == DEED_HOLD &&
+	const struct party *own = caller_lease(&caller, status);
+	const bool harmless = own && waiting->deed == DEED_HOLD &&
 		pool_has_others(status, request, named_slots_used(status, own));
 
-	if (!own || harmless || (!*request->owner && host_is_other(waiting->mount, own))) {
+	if (!own || harmless || (!*request->owner && host_is_other(waiting->mount, &own->by))) {
 		say("%s is %s; waiting%s", name, text, place);
 		return;
 	}
@@ -148,16 +144,16 @@ static void notice_say(
 			str_opt(" --owner ", request->owner));
 	if (waiting->deed == DEED_HOLD && fits_under_lease(request, own))
 		say("to run under that lease instead, give guard these flags: --under-lease --close --owner %s",
-			json_text(own, "owner"));
+			own->by.owner);
 }
 
 /* Describes the lease that the waiter's label has in a pool with named slots, since that blocks a second one for any slot. */
-static const char *own_lease_text(const struct waiting *waiting, const cJSON *status)
+static const char *own_lease_text(const struct waiting *waiting, const struct lock_view *status)
 {
 	struct caller caller;
 
 	caller_find(&caller, waiting->mount, waiting->request->owner);
-	const cJSON *own = caller_lease(&caller, status);
+	const struct party *own = caller_lease(&caller, status);
 
 	return own ? holder_text(own) : "";
 }
@@ -166,46 +162,45 @@ static const char *own_lease_text(const struct waiting *waiting, const cJSON *st
  * Returns true if something blocks that lock, whether or not it has printed anything. */
 static bool wait_say(const struct waiting *waiting, const char *name)
 {
-	cJSON *status = mount_status(waiting->mount, name);
+	struct lock_view *status = lock_status(waiting->mount, name);
 
-	if (is_granted(status, waiting->request, waiting->waiter)) {
-		cJSON_Delete(status);
+	if (!status || is_granted(status, waiting->request, waiting->waiter)) {
+		view_free(status);
 		return false;
 	}
 	const bool found = queue_cut(status, waiting->waiter);
 
 	named_note(waiting->mount, status);
-	queue_cut(cJSON_GetObjectItemCaseSensitive(status, "pool"), waiting->waiter);
-	next_runs_note(waiting->mount, status, waiting->request);
+	if (status->pool)
+		queue_cut(status->pool, waiting->waiter);
+	next_run_note(waiting->mount, status, waiting->request);
 	const char *text = reason_text(status, waiting->request, EAGAIN);
 
 	if (!*text && waiting->deed == DEED_LEASE && named_is_pool(status))
 		text = own_lease_text(waiting, status);
 	if (*text && (!waiting->news || news_update(waiting->news, status, found)))
 		notice_say(waiting, status, text, place_text(waiting, status, found));
-	cJSON_Delete(status);
+	view_free(status);
 	return *text != '\0';
 }
 
 /* Returns true if the local process `pid` has the hold `holder`, because it took the lock and still has it open, or has
  * inherited it. */
-static bool is_held_by(const cJSON *holder, int64_t pid)
+static bool is_held_by(const struct party *holder, int64_t pid)
 {
-	const cJSON *keepers = cJSON_GetObjectItemCaseSensitive(holder, "keepers");
+	const bool passed_on = holder->state == PARTY_INHERITED || holder->state == PARTY_UNSEEN;
 
-	if (host_is_remote(holder) ||
-		(json_is(holder, "kind", "lease") && !holder_has_grace(holder)))
+	if (holder->by.remote || holder->state == PARTY_LEASE)
 		return false;
-	json_each_in(keeper, keepers)
-		if (keeper->valuedouble == (double)pid)
+	view_each(keeper, holder, keepers)
+		if (keeper->value == pid)
 			return true;
-	return json_int(holder, "kept_by", 0) == pid ||
-		(!keepers && json_int(holder, "pid", 0) == pid &&
-			json_int(holder, "pid_start_ns", 0) == process_start_ns(pid));
+	return holder->kept_by == pid ||
+		(!passed_on && holder->by.pid == pid && holder->start_ns == process_start_ns(pid));
 }
 
 /* Returns the nearest ancestor of the waiter that has the hold `holder`, or 0. */
-static int64_t ancestor_of(const cJSON *holder, pid_t waiter)
+static int64_t ancestor_of(const struct party *holder, pid_t waiter)
 {
 	int64_t pid = process_parent(waiter);
 
@@ -216,17 +211,17 @@ static int64_t ancestor_of(const cJSON *holder, pid_t waiter)
 
 /* Returns the nearest ancestor of the waiter that holds the lock, or 0. In a pool with named slots the ancestors matter only if
  * they leave too few slots for the request. */
-static int64_t ancestor_find(const cJSON *status, const struct waiting *waiting)
+static int64_t ancestor_find(const struct lock_view *status, const struct waiting *waiting)
 {
 	int used = 0;
 
-	json_each(holder, status, "holders")
+	view_each(holder, status, holders)
 		if (named_is_pool(status) && ancestor_of(holder, waiting->waiter))
 			used += named_slots_used(status, holder);
 	if (named_is_pool(status) && (used == 0 || pool_has_others(status, waiting->request, used)))
 		return 0;
 	for (int64_t pid = process_parent(waiting->waiter); pid > 0; pid = process_parent(pid))
-		json_each(holder, status, "holders")
+		view_each(holder, status, holders)
 			if (is_held_by(holder, pid))
 				return pid;
 	return 0;
@@ -236,9 +231,9 @@ static int64_t ancestor_find(const cJSON *status, const struct waiting *waiting)
  * mount detects this deadlock only if the waiter has inherited the ancestor's descriptor. */
 static bool ancestor_say(const struct waiting *waiting, const char *name)
 {
-	cJSON *status = mount_status(waiting->mount, name);
+	struct lock_view *status = lock_status(waiting->mount, name);
 	const int64_t ancestor = ancestor_find(status, waiting);
-	const bool found = queue_cut(status, waiting->waiter);
+	const bool found = ancestor && queue_cut(status, waiting->waiter);
 
 	if (ancestor)
 		say("%s is %s; waiting%s, but this command's own ancestor (pid %" PRId64
@@ -247,7 +242,7 @@ static bool ancestor_say(const struct waiting *waiting, const char *name)
 			waiting->deed == DEED_HOLD
 				? "; guard --reenter runs under that hold, given the same mode and enough slots; " ADVICE_REENTERED
 				: "");
-	cJSON_Delete(status);
+	view_free(status);
 	return ancestor != 0;
 }
 

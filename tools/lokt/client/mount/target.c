@@ -10,9 +10,9 @@
 #include <unistd.h>
 
 #include "base/args.h"
+#include "client/view/view.h"
 #include "core/base/mount_advice.h"
 #include "core/base/path.h"
-#include "base/json.h"
 #include "client/setup/mounts.h"
 #include "name.h"
 #include "base/output.h"
@@ -181,7 +181,7 @@ static int path_refuse(const char *text)
 	return CODE_USAGE;
 }
 
-/* Fills in `target` for an ordinary path, such as ./x.lock. The path determines the mount, so --mount (`where`) must name the
+/* Fills in `target` for an ordinary path, such as ./x.lock-> The path determines the mount, so --mount (`where`) must name the
  * same mount if it is given. Returns an exit code. */
 static int outer_find(struct target *target, const char *text, const char *where)
 {
@@ -220,7 +220,7 @@ static void short_expand(struct target *target)
 		fts_close(tree);
 }
 
-/* Fills in `target` for a path relative to the mount's root, such as run/x.lock. Returns an exit code. */
+/* Fills in `target` for a path relative to the mount's root, such as run/x.lock-> Returns an exit code. */
 static int inner_find(struct target *target, const char *text, const char *where)
 {
 	char here[PATH_MAX], path[PATH_MAX];
@@ -297,19 +297,23 @@ bool target_redirect(const char *command, const char *text, const char *where)
 	return true;
 }
 
-cJSON *target_status(const struct target *target)
+struct lock_view *target_status(const struct target *target)
 {
-	cJSON *status = mount_status(&target->mount, target->name), *all, *removed;
+	struct lock_view *status = lock_status(&target->mount, target->name);
 
 	if (!status || !*target->path)
 		return status;
-	all = json_int(status, "removed_locks", 1) > 0 ? mount_status(&target->mount, NULL)
-						       : mount_summary_read(&target->mount);
-	removed = cJSON_AddArrayToObject(status, "removed");
-	json_each(lock, all, "locks")
-		if (json_true(lock, "deleted") && json_is(lock, "name", target->name))
-			cJSON_AddItemToArray(removed, cJSON_Duplicate(lock, true));
-	cJSON_AddItemToObject(status, "daemon", cJSON_DetachItemFromObject(all, "daemon"));
-	cJSON_Delete(all);
+	struct mount_view *all = status->removed_locks > 0 ? mount_status(&target->mount)
+							   : mount_summary_read(&target->mount);
+	struct lock_view **end = &status->removed;
+
+	view_each(lock, all, locks)
+		if (lock->deleted && strcmp(lock->name, target->name) == 0) {
+			*end = lock;
+			end = &lock->next;
+		}
+	*end = nullptr;
+	status->daemon_pid = all ? all->daemon.pid : 0;
+	document_adopt(status->document, all);
 	return status;
 }

@@ -5,6 +5,7 @@
 #include <limits.h>
 #include <stdbool.h>
 
+#include "client/view/view.h"
 #include "mount.h"
 #include "base/spelling.h"
 
@@ -61,8 +62,8 @@ enum target_kind target_guess(struct target *target, const char *text);
  * and returns true. */
 bool target_redirect(const char *command, const char *text, const char *where);
 
-/* Returns the status of the target's lock, as mount_status() does. For a file it adds two members: "removed" lists the locks
- * on deleted files that had the same path, and "daemon" is copied from status.json. */
-cJSON *target_status(const struct target *target);
+/* Returns the status of the target's lock, as lock_status() does. For a file it also notes lock_view::removed and
+ * lock_view::daemon_pid. */
+struct lock_view *target_status(const struct target *target);
 
 #endif

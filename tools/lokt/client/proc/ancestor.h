@@ -4,11 +4,11 @@
 
 #include <stdbool.h>
 
-#include <cjson/cJSON.h>
+#include "client/view/view.h"
 
-/* Returns true if this process or an ancestor has the hold `holder`, which is an element of "holders" in the status of
+/* Returns true if this process or an ancestor has the hold `holder`, which is one of the holders of
  * the lock `name`. With `strict`, only the holder's pid or this process's own LOKT_TOKEN can identify the hold. Without
  * it, an ancestor's LOKT_TOKEN or start time can too, and several holders may then match. */
-bool ancestor_has_hold(const cJSON *holder, const char *name, bool strict);
+bool ancestor_has_hold(const struct party *holder, const char *name, bool strict);
 
 #endif

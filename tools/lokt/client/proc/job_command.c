@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "base/json.h"
+#include "client/view/view.h"
 #include "keeper.h"
 
 #define PROGRAM_WORDS 3 /* an interpreter and its flag may come before a script */
@@ -28,7 +28,7 @@ static const char *program_find(int64_t pid, const char *line)
 	return line;
 }
 
-const char *job_command(char out[PROCESS_COMMAND], const cJSON *item)
+const char *job_command(char out[PROCESS_COMMAND], const struct party *item)
 {
 	const int64_t holder = keeper_local(item);
 	const int64_t pid = holder ? process_job(holder) : 0;

@@ -13,9 +13,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/json.h"
-#include "holder.h"
 #include "base/processes.h"
+#include "client/view/view.h"
 #include "core/base/array.h"
 #include "core/base/spec.h"
 #include "process.h"
@@ -25,7 +24,7 @@
 struct presence {
 	const char *name; /* the lock's name, which points into the status */
 	int64_t start_ns, pid;
-	cJSON *holder; /* the holder's JSON; set only in keeper_search::left */
+	struct party *holder; /* set only in keeper_search::left */
 };
 
 struct presences {
@@ -37,7 +36,8 @@ struct keeper_search {
 	struct presences left; /* the holders whose opener has ended or closed the lock */
 	/* The other holders on this host. Their `start_ns` is 0. */
 	struct presences present;
-	struct presences seen; /* the processes that have a lock of `left` open */
+	struct presences seen;     /* the processes that have a lock of `left` open */
+	struct document *document; /* owns the lists of pids */
 	struct statx root;
 	/* The opener that is_left() checked last, and whether it has any file of the mount open. The answer is kept because
 	 * one process may hold many locks. */
@@ -45,8 +45,8 @@ struct keeper_search {
 	bool opener_has;
 	bool has_pools;       /* a holder has named slots */
 	struct presence last; /* the process whose descriptors are being read */
-	const char *file;     /* openers_find() searches for this path, and fills `pids` */
-	cJSON *pids;
+	const char *file; /* openers_find() searches for this path, and appends the pids at `end` */
+	struct number_item **end;
 };
 
 static int name_compare(const void *a, const void *b)
@@ -123,14 +123,13 @@ static void seen_note(struct keeper_search *search, int64_t pid, const struct pr
  * file `board` can hold board.usb0. That file may as well hold another slot, so only guard's variable tells. */
 static bool is_by_other_name(const struct presence *left, int64_t pid, const char *names)
 {
-	char all[NAME_MAX + 1], variable[64];
+	char variable[64];
 
-	if (!json_object(left->holder, "slot_names") || names_have(names, left->name))
+	if (!left->holder->pools || names_have(names, left->name))
 		return false;
-	json_names(all, sizeof(all), left->holder);
-	snprintf(variable, sizeof(variable), "LOKT_TOKEN=%" PRId64,
-		json_int(left->holder, "token", 0));
-	return names_have_all(all, names) && process_has_variable(pid, variable);
+
+	snprintf(variable, sizeof(variable), "LOKT_TOKEN=%" PRId64, left->holder->token);
+	return names_have_all(left->holder->names, names) && process_has_variable(pid, variable);
 }
 
 /* Records that the process `pid` has a file such as …/locks/a+b@ttl=1m open. Adds an entry to keeper_search::seen for each of
@@ -179,16 +178,15 @@ static bool process_look(struct keeper_search *search, int64_t pid,
 }
 
 /* Returns true if the process that opened the hold no longer has it: the process has ended, or has no file of the mount
- * open. Returns false for an orphan (a hold of a mount that is gone), and for a holder whose kind is not "open". */
-static bool is_left(struct keeper_search *search, const cJSON *holder)
+ * open. Returns false for an orphan (a hold of a mount that is gone), for a lease, and for a lock on a file. */
+static bool is_left(struct keeper_search *search, const struct party *holder)
 {
-	const char *status = json_text(holder, "pid_status");
-	const int64_t pid = json_int(holder, "pid", 0);
+	const int64_t pid = holder->by.pid;
 
-	if (!json_is(holder, "kind", "open") || cJSON_GetObjectItemCaseSensitive(holder, "orphan"))
+	if (holder->state != PARTY_HOLDS || *holder->call)
 		return false;
-	if (strcmp(status, "alive") != 0)
-		return strcmp(status, "dead") == 0;
+	if (strcmp(holder->pid_status, "alive") != 0)
+		return holder->dead;
 	if (pid != search->opener) {
 		search->opener = pid;
 		search->opener_has = process_look(search, pid, NULL);
@@ -198,20 +196,18 @@ static bool is_left(struct keeper_search *search, const cJSON *holder)
 
 /* Adds each holder of one lock to keeper_search::left if its opener no longer has the hold, or else, if it is on this host,
  * to keeper_search::present. */
-static void lock_note(struct keeper_search *search, const cJSON *lock)
+static void lock_note(struct keeper_search *search, const struct lock_view *lock)
 {
-	const char *name = json_text(lock, "name");
-	cJSON *holder;
+	const char *name = lock->name;
 
-	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(lock, "holders")) {
-		const int64_t pid = json_int(holder, "pid", 0);
+	view_each(holder, lock, holders) {
+		const int64_t pid = holder->by.pid;
 
-		search->has_pools |= json_object(holder, "slot_names") != NULL;
+		search->has_pools |= holder->pools != NULL;
 		if (is_left(search, holder))
 			array_add(&search->left,
-				((struct presence){
-					name, json_int(holder, "pid_start_ns", 0), pid, holder}));
-		else if (!host_is_remote(holder))
+				((struct presence){name, holder->start_ns, pid, holder}));
+		else if (!holder->by.remote)
 			array_add(&search->present, ((struct presence){.name = name, .pid = pid}));
 	}
 }
@@ -221,8 +217,8 @@ static void lock_note(struct keeper_search *search, const cJSON *lock)
  *
  * Advances the index `*at` past this lock's entries in keeper_search::seen, and makes the keepers' entries there adjacent.
  * Returns the first keeper's entry, or NULL. */
-static const struct presence *keepers_list(
-	struct keeper_search *search, const struct presence *left, size_t *at, cJSON *keepers)
+static const struct presence *keepers_list(struct keeper_search *search,
+	const struct presence *left, size_t *at, struct number_item **keepers)
 {
 	struct presence *first = NULL, *end = NULL;
 
@@ -230,9 +226,9 @@ static const struct presence *keepers_list(
 		struct presence *seen = &search->seen.at[*at];
 
 		if (seen->start_ns < left->start_ns || (end && end[-1].pid == seen->pid) ||
-			is_anothers(search, seen) ||
-			!cJSON_AddItemToArray(keepers, cJSON_CreateNumber((double)seen->pid)))
+			is_anothers(search, seen))
 			continue;
+		keepers = number_append(search->document, keepers, seen->pid);
 		if (!first)
 			first = end = seen;
 		*end++ = *seen;
@@ -240,38 +236,33 @@ static const struct presence *keepers_list(
 	return first;
 }
 
-/* Adds "keepers" to each holder in keeper_search::left. Only a lock's oldest such holder gets an array of its own. The
- * keepers of a younger holder are the tail of that array, so its array is a reference to the tail. */
+static void keepers_set(struct party *holder, struct number_item *keepers)
+{
+	holder->keepers = keepers;
+	holder->state = keepers ? PARTY_INHERITED : PARTY_UNSEEN;
+	if (keepers)
+		holder->pid = keepers->value;
+}
+
+/* Sets the keepers of each holder in keeper_search::left. Only a lock's oldest such holder gets a list of its own. The
+ * keepers of a younger holder are the tail of that list. */
 static void keepers_assign(struct keeper_search *search)
 {
 	const struct presence *seen = NULL;
-	const cJSON *keeper = NULL;
+	struct number_item *keepers = NULL;
 	size_t at = 0;
 
 	for (size_t i = 0; i < search->left.count; i++) {
 		const struct presence *left = &search->left.at[i];
 
 		if (i == 0 || name_compare(left - 1, left) != 0) {
-			cJSON *keepers = cJSON_AddArrayToObject(left->holder, "keepers");
-
-			seen = keepers ? keepers_list(search, left, &at, keepers) : NULL;
-			keeper = seen ? keepers->child : NULL;
-			continue;
+			keepers = NULL;
+			seen = keepers_list(search, left, &at, &keepers);
 		}
-		for (; keeper && seen->start_ns < left->start_ns; seen++)
-			keeper = keeper->next;
-		cJSON_AddItemToObject(left->holder, "keepers", cJSON_CreateArrayReference(keeper));
+		for (; keepers && seen->start_ns < left->start_ns; seen++)
+			keepers = keepers->next;
+		keepers_set(left->holder, keepers);
 	}
-}
-
-/* Copies the first of a lock's "holders" to "holder" again, if "keepers" has been added to it. */
-static void first_renew(cJSON *lock)
-{
-	const cJSON *holders = cJSON_GetObjectItemCaseSensitive(lock, "holders");
-
-	if (holders && cJSON_GetObjectItemCaseSensitive(holders->child, "keepers"))
-		cJSON_ReplaceItemInObjectCaseSensitive(
-			lock, "holder", cJSON_Duplicate(holders->child, true));
 }
 
 static void processes_look(struct keeper_search *search,
@@ -285,33 +276,26 @@ static void processes_look(struct keeper_search *search,
 static bool search_has_unseen(const struct keeper_search *search)
 {
 	for (size_t i = 0; i < search->left.count; i++)
-		if (!keeper_first(search->left.at[i].holder))
+		if (search->left.at[i].holder->state == PARTY_UNSEEN)
 			return true;
 	return false;
 }
 
-bool keepers_find(const char *root, cJSON *status)
+bool keepers_find(const char *root, struct lock_view *locks)
 {
-	cJSON *locks = cJSON_GetObjectItemCaseSensitive(status, "locks"), *lock;
 	struct keeper_search search = {0};
 
-	if (statx(AT_FDCWD, root, AT_STATX_DONT_SYNC, 0, &search.root) != 0)
+	if (!locks || statx(AT_FDCWD, root, AT_STATX_DONT_SYNC, 0, &search.root) != 0)
 		return false;
-	if (!locks)
-		lock_note(&search, status);
-	cJSON_ArrayForEach(lock, locks) {
+	search.document = locks->document;
+	view_each_in(lock, locks)
 		lock_note(&search, lock);
-	}
 	presences_sort(&search.left);
 	presences_sort(&search.present);
 	if (search.left.count > 0)
 		processes_look(&search, seen_add);
 	presences_sort(&search.seen);
 	keepers_assign(&search);
-	first_renew(status);
-	cJSON_ArrayForEach(lock, locks) {
-		first_renew(lock);
-	}
 	const bool unseen = search_has_unseen(&search);
 
 	free(search.left.at);
@@ -320,102 +304,77 @@ bool keepers_find(const char *root, cJSON *status)
 	return unseen;
 }
 
-static void holder_drop_unseen(cJSON *holder)
+void keepers_drop_unseen(struct lock_view *locks)
 {
-	if (!keeper_first(holder))
-		cJSON_DeleteItemFromObjectCaseSensitive(holder, "keepers");
-}
-
-void keepers_drop_unseen(cJSON *status)
-{
-	cJSON *item;
-
-	holder_drop_unseen(cJSON_GetObjectItemCaseSensitive(status, "holder"));
-	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "holders"))
-		holder_drop_unseen(item);
-	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "locks"))
-		keepers_drop_unseen(item);
-}
-
-int64_t keeper_first(const cJSON *holder)
-{
-	const cJSON *keepers = cJSON_GetObjectItemCaseSensitive(holder, "keepers");
-
-	return keepers && keepers->child ? (int64_t)keepers->child->valuedouble : 0;
+	view_each_in(lock, locks)
+		view_each(holder, lock, holders)
+			if (holder->state == PARTY_UNSEEN)
+				holder->state = PARTY_HOLDS;
 }
 
 static void opener_add(struct keeper_search *search, int64_t pid, const char *path)
 {
-	const cJSON *last = cJSON_GetArrayItem(search->pids, cJSON_GetArraySize(search->pids) - 1);
-
-	if (pid != getpid() && strcmp(path, search->file) == 0 &&
-		!(last && last->valuedouble == (double)pid))
-		cJSON_AddItemToArray(search->pids, cJSON_CreateNumber((double)pid));
+	if (pid == getpid() || pid == search->last.pid || strcmp(path, search->file) != 0)
+		return;
+	search->last.pid = pid;
+	search->end = number_append(search->document, search->end, pid);
 }
 
-cJSON *openers_find(const char *root, const char *path)
+void openers_find(const char *root, const char *path, struct lock_view *lock)
 {
-	struct keeper_search search = {.file = path, .pids = cJSON_CreateArray()};
+	struct keeper_search search = {
+		.document = lock->document, .file = path, .end = &lock->file.openers};
 
 	if (statx(AT_FDCWD, root, AT_STATX_DONT_SYNC, 0, &search.root) == 0)
 		processes_look(&search, opener_add);
-	return search.pids;
 }
 
 /* Walks up from `pid` for as long as the parent is in `openers`, and returns the last process reached, which may be `pid`. */
-static int64_t opener_eldest(const cJSON *openers, int64_t pid)
+static int64_t opener_eldest(const struct number_item *openers, int64_t pid)
 {
 	const int64_t parent = process_parent(pid);
 
-	json_each_in(opener, openers)
-		if (opener->valuedouble == (double)parent)
+	view_each_in(opener, openers)
+		if (opener->value == parent)
 			return opener_eldest(openers, parent);
 	return pid;
 }
 
-static bool is_with_waiter(const cJSON *status, const cJSON *openers, int64_t pid)
+static bool is_with_waiter(
+	const struct lock_view *status, const struct number_item *openers, int64_t pid)
 {
 	const int64_t eldest = opener_eldest(openers, pid);
 
-	json_each(waiter, status, "waiters")
-		if (!host_is_remote(waiter) &&
-			opener_eldest(openers, json_int(waiter, "pid", 0)) == eldest)
+	view_each(waiter, status, waiters)
+		if (!waiter->by.remote && opener_eldest(openers, waiter->by.pid) == eldest)
 			return true;
 	return false;
 }
 
-void keepers_find_flock(cJSON *status)
+void keepers_find_flock(struct lock_view *lock)
 {
-	const cJSON *file = json_object(status, "file");
-	const cJSON *openers = cJSON_GetObjectItemCaseSensitive(file, "open_by");
-	cJSON *holder = cJSON_GetObjectItemCaseSensitive(status, "holder"), *keepers;
+	const struct number_item *openers = lock->file.openers;
+	struct number_item *keepers = nullptr, **end = &keepers;
+	struct party *holder = lock->holders;
 
-	if (!json_is(holder, "kind", "flock") || !json_is(holder, "pid_status", "dead") ||
-		json_true(holder, "orphan") ||
-		json_int(file, "opens", 0) != 1 + json_count(status, "waiters"))
+	if (!holder || holder->state != PARTY_HOLDS || strcmp(holder->call, "flock") != 0 ||
+		!holder->dead || lock->file.opens != 1 + lock->nwaiters)
 		return;
-	keepers = cJSON_CreateArray();
-	json_each_in(opener, openers) {
-		const int64_t pid = (int64_t)opener->valuedouble;
-
-		if (process_start_ns(opener_eldest(openers, pid)) >=
-				json_int(holder, "pid_start_ns", 0) &&
-			!is_with_waiter(status, openers, pid))
-			cJSON_AddItemToArray(keepers, cJSON_CreateNumber((double)pid));
-	}
-	if (cJSON_GetArraySize(keepers) == 0 || !cJSON_AddItemToObject(holder, "keepers", keepers))
-		cJSON_Delete(keepers);
+	view_each_in(opener, openers)
+		if (process_start_ns(opener_eldest(openers, opener->value)) >= holder->start_ns &&
+			!is_with_waiter(lock, openers, opener->value))
+			end = number_append(lock->document, end, opener->value);
+	if (keepers)
+		keepers_set(holder, keepers);
 }
 
-int64_t keeper_local(const cJSON *item)
+int64_t keeper_local(const struct party *party)
 {
-	const int64_t heir = json_int(item, "kept_by", keeper_first(item));
-	const int64_t pid = heir ? heir : json_int(item, "pid", 0);
-	const bool waits = json_int(item, "position", 0) > 0;
-	const bool lease = json_is(item, "kind", "lease") && !waits;
+	const int64_t pid = party->kept_by ? party->kept_by : party->pid;
 
-	if (pid <= 0 || host_is_remote(item) || (lease && !holder_has_grace(item)))
+	if (pid <= 0 || party->by.remote || party->state == PARTY_LEASE)
 		return 0;
-	return heir || waits || process_start_ns(pid) == json_int(item, "pid_start_ns", -1) ? pid
-											    : 0;
+	if (party->kept_by || party->state == PARTY_INHERITED || party->state == PARTY_WAITS)
+		return pid;
+	return process_start_ns(pid) == party->start_ns ? pid : 0;
 }

@@ -17,6 +17,8 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/spelling.h"
+#include "base/str.h"
+#include "client/view/view.h"
 #include "keeper.h"
 #include "process.h"
 
@@ -179,7 +181,7 @@ static char *cgroup_read(int64_t pid)
 	return json_slurp(path);
 }
 
-bool place_find(struct place *place, const cJSON *item)
+bool place_find(struct place *place, const struct party *item)
 {
 	static char *own;
 	const int64_t pid = keeper_local(item);
@@ -200,7 +202,7 @@ bool place_is_shown(const char *name)
 	return !ends_with(name, ".scope") || begins_with(name, "machine-") || output_width() == 0;
 }
 
-const char *place_spell(char out[PLACE_TEXT], const cJSON *item)
+const char *place_spell(char out[PLACE_TEXT], const struct party *item)
 {
 	struct place place;
 
@@ -210,14 +212,12 @@ const char *place_spell(char out[PLACE_TEXT], const cJSON *item)
 	return out;
 }
 
-void place_note(cJSON *item)
+void place_note(struct party *party)
 {
 	struct place place;
 
-	if (!place_find(&place, item))
+	if (!place_find(&place, party))
 		return;
-	cJSON *object = cJSON_AddObjectToObject(item, "runs_in");
-
-	cJSON_AddStringToObject(object, "kind", place.kind);
-	cJSON_AddStringToObject(object, "name", place.name);
+	party->place_kind = place.kind;
+	party->place_name = str("%s", place.name);
 }

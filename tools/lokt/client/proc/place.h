@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include <cjson/cJSON.h>
+#include "client/view/view.h"
 
 #define PLACE_NAME 200 /* the buffer size for place::name; a longer name counts as unknown */
 #define PLACE_TEXT 256 /* the buffer size for place_spell() */
@@ -25,7 +25,7 @@ struct place {
 /* Finds the container, pod or systemd unit in which a holder or waiter runs. Returns false if the process is in none, shares
  * its cgroup with the caller, is on another host, has ended or is hidden. Also returns false for a granted lease, unless a
  * running `lokt guard --grace` has taken the lease. */
-bool place_find(struct place *place, const cJSON *item);
+bool place_find(struct place *place, const struct party *item);
 
 /* Returns true if the container, pod or unit `name` is worth printing. On a terminal it returns false for a systemd scope
  * that is not a container, such as a login session. */
@@ -33,10 +33,10 @@ bool place_is_shown(const char *name);
 
 /* Writes where a holder or waiter runs, such as "pod team/backup-x7k2p". Writes "" if that is unknown, or if
  * place_is_shown() rejects it. Returns `out`. */
-const char *place_spell(char out[PLACE_TEXT], const cJSON *item);
+const char *place_spell(char out[PLACE_TEXT], const struct party *item);
 
-/* Adds the object "runs_in" to a holder or waiter, with the container, pod or unit in which it runs, if place_find() finds
- * one. */
-void place_note(cJSON *item);
+/* Notes in a holder or waiter the container, pod or unit in which it runs, if place_find() finds one. The name lasts until
+ * str_release(). */
+void place_note(struct party *party);
 
 #endif

@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "children.h"
-#include "holder.h"
+#include "client/view/view.h"
 #include "core/base/word.h"
 #include "fs/os/procfs.h"
 #include "base/json.h"
@@ -223,13 +223,13 @@ static void name_of_child(int64_t pid, char out[PROCESS_NAME])
 	snprintf(out, PROCESS_NAME, "lokt, running %.32s", name);
 }
 
-bool process_name(const cJSON *holder, char out[PROCESS_NAME])
+bool process_name(const struct party *holder, char out[PROCESS_NAME])
 {
-	int64_t pid = json_int(holder, "pid", 0);
+	int64_t pid = holder->by.pid;
 	struct stat_line stat;
 
-	if (pid <= 0 || host_is_remote(holder) || !procfs_stat(pid, &stat, procfs_read) ||
-		(int64_t)stat.start_ns != json_int(holder, "pid_start_ns", 0) ||
+	if (pid <= 0 || holder->by.remote || !procfs_stat(pid, &stat, procfs_read) ||
+		(int64_t)stat.start_ns != holder->start_ns ||
 		!procfs_read(pid, "comm", out, PROCESS_NAME))
 		return false;
 	out[strcspn(out, "\n")] = '\0';

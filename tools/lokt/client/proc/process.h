@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include <cjson/cJSON.h>
+#include "client/view/view.h"
 
 #define PROCESS_NAME 64
 #define PROCESS_WITNESS "witness"    /* the name of the warden's other child */
@@ -16,9 +16,9 @@
 #define PROCESS_MARKER "lokt-reenter-"
 
 /* The name of the command that a holder's process runs (proc_pid_comm(5)), with what guard runs,
- * and whether it is stopped; cleaned. `holder` is as status/<name>.json has it. False if it cannot
+ * and whether it is stopped; cleaned.  False if it cannot
  * be known: it runs elsewhere, has ended, or hides. */
-bool process_name(const cJSON *holder, char out[PROCESS_NAME]);
+bool process_name(const struct party *holder, char out[PROCESS_NAME]);
 
 /* Returns the state of a process as in proc_pid_stat(5), such as 'T' if it is stopped; its parent; and its start time, in
  * nanoseconds of CLOCK_BOOTTIME. They return 0 if it has ended. */

@@ -9,10 +9,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/json.h"
 #include "base/output.h"
 #include "base/str.h"
 #include "base/system.h"
+#include "client/view/view.h"
 #include "mounts.h"
 #include "own_point.h"
 #include "client/proc/process.h"
@@ -109,14 +109,14 @@ bool boot_is_pending(const char *path)
 /* Returns true if `lokt mount` manages this mount. If the caller is not root, that includes their mount at SETUP_POINT
  * even if it was started directly with loktfs, unless it is for all users. A mount for all users may belong to a
  * container, whose runtime starts it. */
-static bool is_of_lokt_mount(const struct mount_line *mounted, const cJSON *status)
+static bool is_of_lokt_mount(const struct mount_line *mounted, const struct mount_view *status)
 {
 	const bool by_hand = strcmp(mounted->point, SETUP_POINT) == 0 && !mounted->allow_other;
 
 	if (mounted->owner == 0)
 		return setup_is_noted(mounted->point);
 	return mounted->owner == geteuid() && (by_hand || mounts_is_private(mounted->point)) &&
-		process_is_named(json_int(json_object(status, "daemon"), "pid", 0), "loktfs");
+		status && process_is_named(status->daemon.pid, "loktfs");
 }
 
 /* Returns true if the caller's crontab has an @reboot line that runs loktfs or `lokt mount`. */
@@ -151,7 +151,8 @@ void boot_cron_advise(char advice[REMOUNT_TEXT], const char *point)
 			word_quote(words[1], own_point_spell(known, point))));
 }
 
-bool boot_is_forgotten(char advice[REMOUNT_TEXT], const char *point, const cJSON *status)
+bool boot_is_forgotten(
+	char advice[REMOUNT_TEXT], const char *point, const struct mount_view *status)
 {
 	char known[PATH_MAX], word[WORD_QUOTED];
 	struct mount_line mounted;
@@ -169,7 +170,7 @@ bool boot_is_forgotten(char advice[REMOUNT_TEXT], const char *point, const cJSON
 	return true;
 }
 
-void boot_hint(const char *point, const cJSON *status)
+void boot_hint(const char *point, const struct mount_view *status)
 {
 	char advice[REMOUNT_TEXT];
 
@@ -177,7 +178,7 @@ void boot_hint(const char *point, const cJSON *status)
 		say(BOOT_FORGOTTEN "; %s", advice);
 }
 
-void boot_warn(const char *point, const cJSON *status)
+void boot_warn(const char *point, const struct mount_view *status)
 {
 	struct mount_line mounted;
 

@@ -5,8 +5,7 @@
 
 #include <stdbool.h>
 
-#include <cjson/cJSON.h>
-
+#include "client/view/view.h"
 #include "remount.h"
 
 /* The warning for a mount that nothing starts at boot; see boot_is_forgotten(). */
@@ -23,15 +22,16 @@ bool boot_is_pending(const char *path);
 /* Returns true if `lokt mount` manages the mount at `point`, but nothing starts that mount at boot. In that case it writes
  * the remedy to `advice`. `status` is the mount's status, in full or as a summary. Returns false for another user's private
  * mount, and inside a job's container. */
-bool boot_is_forgotten(char advice[REMOUNT_TEXT], const char *point, const cJSON *status);
+bool boot_is_forgotten(
+	char advice[REMOUNT_TEXT], const char *point, const struct mount_view *status);
 
 /* Prints a warning and its remedy if the mount at `point` would not come back after a reboot. Call it only if the mount
  * has watched jobs, and hints_are_wanted() is true. */
-void boot_hint(const char *point, const cJSON *status);
+void boot_hint(const char *point, const struct mount_view *status);
 
 /* Prints a warning if nothing is known to start the mount at `point` at boot. Unlike boot_hint(), it also covers a mount that
  * `lokt mount` does not manage. */
-void boot_warn(const char *point, const cJSON *status);
+void boot_warn(const char *point, const struct mount_view *status);
 
 /* Writes advice for a machine without systemd: the crontab line that starts the mount at `point` after a reboot. */
 void boot_cron_advise(char advice[REMOUNT_TEXT], const char *point);

@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/json.h"
 #include "base/output.h"
 #include "base/spelling.h"
 #include "base/str.h"
@@ -19,6 +18,7 @@
 #include "client/setup/mounts.h"
 #include "client/mount/request.h"
 #include "client/mount/timed_call.h"
+#include "client/view/view.h"
 #include "core/base/spec.h"
 #include "explain/obstacle.h"
 
@@ -31,11 +31,11 @@ struct look {
 
 /* Returns true if the caller runs under a hold or lease of `name` on the private mount. Waiting for that lock would mean
  * waiting for itself. */
-static bool is_entered(const struct look *look, const cJSON *status, const char *name)
+static bool is_entered(const struct look *look, const struct lock_view *status, const char *name)
 {
 	struct caller caller;
 
-	json_each(holder, status, "holders")
+	view_each(holder, status, holders)
 		if (ancestor_has_hold(holder, name, false))
 			return true;
 	caller_find(&caller, &look->own, look->request->owner);
@@ -44,30 +44,29 @@ static bool is_entered(const struct look *look, const cJSON *status, const char 
 
 /* Returns true if the request can share the lock with its holders on the private mount: both are shared, and nobody waits
  * ahead. A pool is never shared in this way, because each mount numbers its slots from 0. */
-static bool is_shared(const struct look *look, const cJSON *status)
+static bool is_shared(const struct look *look, const struct lock_view *status)
 {
-	return look->request->shared && json_is(json_object(status, "holder"), "mode", "shared") &&
-		lock_of(status).ahead == 0;
+	return look->request->shared && status->holder->shared && status->ahead == 0;
 }
 
 /* Returns true if the private mount and the system's mount belong to the same cluster. The cluster then already makes their
  * holders block each other. */
 static bool is_same_cluster(const struct look *look)
 {
-	cJSON *own = cluster_read(&look->own), *system = own ? cluster_read(look->system) : NULL;
-	const char *id = json_text(own, "id");
-	const bool same = *id && json_is(system, "id", id);
+	struct cluster_view *own = cluster_read(&look->own),
+			    *system = own ? cluster_read(look->system) : NULL;
+	const bool same = system && *own->id && strcmp(system->id, own->id) == 0;
 
-	cJSON_Delete(own);
-	cJSON_Delete(system);
+	view_free(own);
+	view_free(system);
 	return same;
 }
 
 /* Returns what blocks the request at one name of the private mount, and sets `*text` to words that follow "NAME is". */
-static enum private_state name_judge(
-	const struct look *look, const cJSON *status, const char *name, const char **text)
+static enum private_state name_judge(const struct look *look, const struct lock_view *status,
+	const char *name, const char **text)
 {
-	const cJSON *freeze = freezes_last(status, look->request->ignore);
+	const struct freeze_view *freeze = freezes_last(status, look->request->ignore);
 
 	*text = freeze ? freeze_text(freeze, true) : obstacle_text(status);
 	if (!**text || (!freeze && is_shared(look, status)) || is_entered(look, status, name) ||
@@ -86,7 +85,7 @@ static char *obstacle_read(const void *data)
 	char name[NAME_MAX_LEN + 1];
 
 	for (const char *names = look->request->names; names_next(&names, name);) {
-		cJSON *status = mount_status(&look->own, name);
+		struct lock_view *status = lock_status(&look->own, name);
 
 		if (!status)
 			return NULL;
@@ -96,7 +95,7 @@ static char *obstacle_read(const void *data)
 			worst = state;
 			sentence = str("%s is %s", name, text);
 		}
-		cJSON_Delete(status);
+		view_free(status);
 	}
 	return strdup(str("%d%s", worst, sentence));
 }

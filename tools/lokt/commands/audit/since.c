@@ -5,19 +5,19 @@
 #include <strings.h>
 
 #include "base/args.h"
-#include "base/json.h"
 #include "base/moment.h"
 #include "base/output.h"
 #include "client/log/history.h"
 #include "client/mount/mount.h"
 #include "client/records.h"
+#include "client/view/view.h"
 #include "core/base/duration.h"
 #include "core/base/err.h"
 #include "explain/event.h"
 
 /* A callback for history_each(). `data` points to a lock's name, a `const char *`. Sets that name to NULL if the event
  * concerns the lock. */
-static bool name_see(cJSON *event, void *data)
+static bool name_see(struct event *event, void *data)
 {
 	const char **name = data;
 

@@ -15,6 +15,7 @@
 #include "base/lines.h"
 #include "client/mount/mount.h"
 #include "base/output.h"
+#include "client/view/view.h"
 #include "explain/refusal.h"
 #include "client/log/saved.h"
 #include "client/log/seal.h"
@@ -208,16 +209,15 @@ static int lines_check(struct verify *verify, int fd)
 /* Asks the mount where its log ends by now. Returns 0 or an errno. */
 static int tail_ask(struct verify *verify)
 {
-	cJSON *status = mount_status(verify->mount, NULL);
-	const cJSON *log = json_object(status, "log");
+	struct mount_view *status = mount_status(verify->mount);
 
 	if (!status)
 		return errno;
-	verify->cluster = json_object(status, "cluster");
-	verify->restores = json_int(json_object(status, "cluster"), "epoch", 0);
-	verify->tail = (uint64_t)json_int(log, "seq", 0);
-	snprintf(verify->tail_h, sizeof(verify->tail_h), "%s", json_text(log, "h"));
-	cJSON_Delete(status);
+	verify->cluster = status->cluster;
+	verify->restores = status->cluster ? status->cluster->epoch : 0;
+	verify->tail = (uint64_t)status->log.seq;
+	snprintf(verify->tail_h, sizeof(verify->tail_h), "%s", status->log.h);
+	view_free(status);
 	return 0;
 }
 

@@ -6,11 +6,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/json.h"
 #include "base/output.h"
 #include "base/str.h"
 #include "client/mount/mount.h"
 #include "client/records.h"
+#include "client/view/view.h"
 #include "cron_account.h"
 #include "cron_managers.h"
 #include "cron_schedule.h"
@@ -96,8 +96,8 @@ static const char *stem_of(const char *name)
 	return expression_replace("-[0-9a-f]{6}$", name, "-");
 }
 
-/* Returns the job records of the line's mount, which the caller deletes. Returns NULL if they cannot be read. */
-static cJSON *line_records_read(const struct cron_line *line)
+/* Returns the job records of the line's mount, which the caller frees. Returns NULL if they cannot be read. */
+static struct records *line_records_read(const struct cron_line *line)
 {
 	struct mount mount;
 
@@ -118,17 +118,17 @@ static const char *similar_watch_find(const struct cron_line *line)
 	if (!guarded_command_parse(&guarded, line->command))
 		guarded.name = job_name_make(line->command, 0, 0);
 	const char *stem = stem_of(guarded.name);
-	cJSON *records = line_records_read(line);
+	struct records *records = line_records_read(line);
 
-	json_each(job, records, "jobs") {
-		const char *name = json_text(job, "name");
+	view_each(job, records, jobs) {
+		const char *name = job->name;
 
-		if (json_object(job, "watch") && strncmp(name, stem, strlen(stem)) == 0 &&
+		if (job->watched && strncmp(name, stem, strlen(stem)) == 0 &&
 			strcmp(stem_of(name), stem) == 0 &&
 			(!watched || strcmp(name, guarded.name) == 0))
 			watched = str("%s", name);
 	}
-	cJSON_Delete(records);
+	view_free(records);
 	return watched;
 }
 
@@ -302,12 +302,12 @@ static void stale_watch_say(
 		return;
 	conversion->attempt = 0;
 	const char *name = name_choose(conversion, line);
-	cJSON *records = line_records_read(line);
+	struct records *records = line_records_read(line);
 	bool watched = false;
 
-	json_each(job, records, "jobs")
-		watched |= json_object(job, "watch") && strcmp(json_text(job, "name"), name) == 0;
-	cJSON_Delete(records);
+	view_each(job, records, jobs)
+		watched |= job->watched && strcmp(job->name, name) == 0;
+	view_free(records);
 	if (watched)
 		say("line %zu still has a watch from an earlier conversion, which would become overdue; "
 		    "remove it after you install this crontab:\t%s",

@@ -6,11 +6,11 @@
 #include <sys/auxv.h>
 #include <unistd.h>
 
-#include "base/json.h"
 #include "base/output.h"
 #include "base/str.h"
 #include "client/setup/boot.h"
 #include "client/mount/mount.h"
+#include "client/view/view.h"
 #include "core/base/word.h"
 #include "crontab.h"
 #include "expression.h"
@@ -100,9 +100,9 @@ void cron_mounts_warn(const struct crontab *crontab)
 		if (cron_line_mounts_at_boot(&crontab->lines[i]))
 			return;
 	for (const struct cron_mount *at = found; at; at = at->next) {
-		cJSON *summary = mount_summary_read(&at->mount);
+		struct mount_view *summary = mount_summary_read(&at->mount);
 
 		boot_warn(at->mount.root, summary);
-		cJSON_Delete(summary);
+		view_free(summary);
 	}
 }

@@ -5,8 +5,7 @@
 
 #include <limits.h>
 
-#include <cjson/cJSON.h>
-
+#include "client/view/view.h"
 #include "core/base/spec.h"
 
 struct mount;
@@ -25,12 +24,12 @@ struct declared_file {
 	char description[DESCRIPTION_MAX];
 };
 
-/* Loads a declaration into `file`. `json` is its entry in the array "declared" of jobs.json. The description is read from
+/* Loads a declaration into `file`. The description is read from
  * the declaration's file in the folder `dir`. Returns 0, or the errno of that read. */
-int declared_load(struct declared_file *file, int dir, const cJSON *json);
+int declared_load(struct declared_file *file, int dir, const struct declaration *declared);
 
-/* Returns the declaration of exactly the name or prefix `pattern`, or NULL. `jobs` is the parsed jobs.json. */
-const cJSON *declared_named(const cJSON *jobs, const char *pattern);
+/* Returns the declaration of exactly the name or prefix `pattern`, or NULL.  */
+const struct declaration *declared_named(const struct records *jobs, const char *pattern);
 
 /* Returns true if two declarations have the same slots, overdue time, description, owner, Unix group and mode. Their file
  * names are not compared. */
@@ -44,7 +43,7 @@ int declared_put(const struct mount *mount, int dir, const struct declared_file 
 
 /* Returns true if a lock is in use, and the declaration `terms` would make it a pool with named slots or a slot of one, or end
  * that. `status` is the lock's. It returns false for the slots of a pool that would end, since the pool is in use too. */
-bool lock_is_recast(const cJSON *status, const struct terms *terms);
+bool lock_is_recast(const struct lock_view *status, const struct terms *terms);
 
 /* Prints why the mount has refused to change a declaration, and returns the exit code. `terms` has the name and the
  * settings that were asked for, and `err` is the errno. */

@@ -1,21 +1,23 @@
-/* Prints the output of `lokt declare`. The parameters `jobs`, `before` and `after` each hold a parsed jobs.json. */
+/* Prints the output of `lokt declare`.  */
 #ifndef TOOLS_DECLARE_REPORT_H
 #define TOOLS_DECLARE_REPORT_H
 
 #include <stdbool.h>
 
-#include <cjson/cJSON.h>
 #include <stdint.h>
+
+#include "client/view/view.h"
 
 struct mount;
 struct terms;
 
 /* Prints the declaration of `pattern`, a name or a prefix. If `pattern` is NULL, prints all declarations. */
-void declared_print(const struct mount *mount, const cJSON *jobs, const char *pattern, bool json);
+void declared_print(
+	const struct mount *mount, const struct records *jobs, const char *pattern, bool json);
 
 /* Says whether the changed declaration `name` has made or unmade a pool with named slots, or added or retired a slot. */
-void slots_say(
-	const struct mount *mount, const char *name, const cJSON *before, const cJSON *after);
+void slots_say(const struct mount *mount, const char *name, const struct records *before,
+	const struct records *after);
 
 /* Prints how to empty each lock whose holders or waiters keep a declaration from changing. `terms` has the declared name or
  * prefix, and what the command's --slots asked for. */

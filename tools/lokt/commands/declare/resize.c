@@ -1,10 +1,10 @@
 /* Prints the steps that a user must take to resize a pool while it is in use. See report.h. */
 #include <string.h>
 
-#include "base/json.h"
 #include "base/output.h"
 #include "client/freeze.h"
 #include "client/mount/mount.h"
+#include "client/view/view.h"
 #include "explain/party.h"
 #include "file.h"
 #include "report.h"
@@ -21,10 +21,8 @@ static void steps_say(const struct lock_view *lock)
 		lokt, name);
 	say("that lets running jobs finish, and refuses new and waiting ones; "
 	    "a waiter with --wait stays, and its user must end it");
-	json_each(item, lock->freeze.json ? lock->json : NULL, "waiters") {
-		const struct party waiter = party_of(item);
-
-		say("%s (%s) waits for the thaw of %s", who_text(&waiter), process_text(&waiter),
+	view_each_in(waiter, lock->freeze ? lock->waiters : nullptr) {
+		say("%s (%s) waits for the thaw of %s", who_text(&waiter->by), process_text(waiter),
 			name);
 	}
 	say("then repeat this command, and run:\t%s unfreeze %s --label " LABEL, lokt, name);
@@ -34,7 +32,7 @@ static void steps_say(const struct lock_view *lock)
  * does. */
 static bool would_govern(const char *pattern, const struct lock_view *lock)
 {
-	const char *governor = json_text(lock->declared, "name");
+	const char *governor = lock->declared ? lock->declared->name : "";
 
 	if (!freeze_covers(pattern, lock->name))
 		return false;
@@ -44,17 +42,18 @@ static bool would_govern(const char *pattern, const struct lock_view *lock)
 
 void resize_say(const struct mount *mount, const struct terms *terms)
 {
-	cJSON *status = mount_status(mount, NULL);
+	struct mount_view *status = mount_status(mount);
 
-	json_each(item, status, "locks") {
-		const struct lock_view lock = lock_of(item);
-		const cJSON *waiter = cJSON_GetArrayItem(cJSON_GetObjectItem(item, "waiters"), 0);
-		const struct party first = lock.holder.json ? lock.holder : party_of(waiter);
+	view_each(lock, status, locks) {
+		const struct party *first = lock->holders ? lock->holders : lock->waiters;
+
+		if (!first)
+			continue;
 		const bool resized =
-			first.slots != terms->slots && would_govern(terms->pattern, &lock);
+			first->slots != terms->slots && would_govern(terms->pattern, lock);
 
-		if (first.json && (resized || lock_is_recast(item, terms)))
-			steps_say(&lock);
+		if (resized || lock_is_recast(lock, terms))
+			steps_say(lock);
 	}
-	cJSON_Delete(status);
+	view_free(status);
 }

@@ -1,37 +1,39 @@
 /* Reports what a changed declaration means for a pool with named slots. See report.h. */
 #include <string.h>
 
-#include "base/json.h"
 #include "base/output.h"
 #include "base/str.h"
 #include "client/mount/mount.h"
+#include "client/view/view.h"
 #include "explain/named.h"
 #include "explain/party.h"
 #include "file.h"
 #include "report.h"
 
-static bool is_pool(const cJSON *jobs, const char *name)
+static bool is_pool(const struct records *jobs, const char *name)
 {
-	return json_true(declared_named(jobs, name), "named");
+	const struct declaration *declared = declared_named(jobs, name);
+
+	return declared && declared->named;
 }
 
-static void restriction_say(const cJSON *pool, const char *slot)
+static void restriction_say(const struct lock_view *pool, const char *slot)
 {
 	say("%s is out of service, because it does not admit everybody whom %s admits; "
 	    "to put it into service:\t%s",
-		slot, json_text(pool, "name"), named_declare_command(pool, slot));
+		slot, pool->name, named_declare_command(pool, slot));
 }
 
 /* Lists the watched jobs whose lock looks like a slot of a new pool, but is not declared. */
-static void blocked_say(const cJSON *jobs, const char *pool)
+static void blocked_say(const struct records *jobs, const char *pool)
 {
 	const char *list = "", *last = "";
 
-	json_each(job, jobs, "jobs") {
-		const char *name = json_text(job, "name");
+	view_each(job, jobs, jobs) {
+		const char *name = job->name;
 
-		if (json_object(job, "watch") && name_is_slot(name, pool) &&
-			!declared_named(jobs, name) && strcmp(name, last) != 0)
+		if (job->watched && name_is_slot(name, pool) && !declared_named(jobs, name) &&
+			strcmp(name, last) != 0)
 			list = str_join(", ", list, last = name);
 	}
 	if (*list)
@@ -40,42 +42,41 @@ static void blocked_say(const cJSON *jobs, const char *pool)
 			pool, list, advice_lokt(), pool);
 }
 
-static void pool_say(const cJSON *pool, const cJSON *jobs, bool is_new)
+static void pool_say(const struct lock_view *pool, const struct records *jobs, bool is_new)
 {
-	const char *name = json_text(pool, "name"), *list = "";
+	const char *name = pool->name, *list = "";
 
-	json_each(slot, pool, "slot_states")
-		list = str_join(", ", list, str("%s.%s", name, json_text(slot, "name")));
+	view_each(slot, pool, slots)
+		list = str_join(", ", list, str("%s.%s", name, slot->name));
 	if (is_new && *list)
 		say("these declarations are now the slots of %s: %s", name, list);
 	else if (is_new)
 		say("%s has no slots yet; add each with:\t%s", name,
 			named_declare_command(pool, str("%s.NAME", name)));
-	json_each(slot, pool, "slot_states")
-		if (json_is(slot, "out", "restricted"))
-			restriction_say(pool, str("%s.%s", name, json_text(slot, "name")));
+	view_each(slot, pool, slots)
+		if (slot->out == SLOT_RESTRICTED)
+			restriction_say(pool, str("%s.%s", name, slot->name));
 	if (is_new)
 		blocked_say(jobs, name);
 }
 
-static void slot_say(const cJSON *status)
+static void slot_say(const struct lock_view *status)
 {
-	const struct lock_view lock = lock_of(status);
-	const char *pool = json_text(status, "slot_of");
+	const char *pool = status->slot_of;
 
-	if (json_is(status, "out", "undeclared"))
-		say("%s is retired from the pool %s%s", lock.name, pool,
-			str_if(lock.holder.json, "; %s (%s) keeps it until that hold ends",
-				who_text(&lock.holder), process_text(&lock.holder)));
+	if (status->out == SLOT_UNDECLARED)
+		say("%s is retired from the pool %s%s", status->name, pool,
+			str_if(status->holders, "; %s (%s) keeps it until that hold ends",
+				who_text(&status->holder->by), process_text(status->holder)));
 	else
-		say("%s is a slot of the pool %s%s", lock.name, pool,
-			json_is(status, "out", "frozen") ? ", and is frozen" : "");
-	if (json_is(status, "out", "restricted"))
-		restriction_say(named_pool(status), lock.name);
+		say("%s is a slot of the pool %s%s", status->name, pool,
+			status->out == SLOT_FROZEN ? ", and is frozen" : "");
+	if (status->out == SLOT_RESTRICTED && status->pool)
+		restriction_say(status->pool, status->name);
 }
 
 /* Says why a declaration below a pool's name is no slot. Of several such pools it names the nearest. */
-static void outsider_say(const cJSON *jobs, const char *pattern)
+static void outsider_say(const struct records *jobs, const char *pattern)
 {
 	char pool[NAME_MAX_LEN + 2] = "", *dot;
 
@@ -95,12 +96,13 @@ static void outsider_say(const cJSON *jobs, const char *pattern)
 	}
 }
 
-void slots_say(const struct mount *mount, const char *name, const cJSON *before, const cJSON *after)
+void slots_say(const struct mount *mount, const char *name, const struct records *before,
+	const struct records *after)
 {
 	char pool[NAME_MAX_LEN + 1];
 	const bool concerned =
 		is_pool(after, name) || (name_pool(name, pool) && is_pool(after, pool));
-	cJSON *status = concerned ? mount_status(mount, name) : NULL;
+	struct lock_view *status = concerned ? lock_status(mount, name) : NULL;
 
 	named_note(mount, status);
 	if (named_is_pool(status))
@@ -108,9 +110,9 @@ void slots_say(const struct mount *mount, const char *name, const cJSON *before,
 	else if (is_pool(before, name))
 		say("%s has no named slots any more; each %s.NAME is now a lock of its own", name,
 			name);
-	if (*json_text(status, "slot_of"))
+	if (status && *status->slot_of)
 		slot_say(status);
 	else if (declared_named(after, name))
 		outsider_say(after, name);
-	cJSON_Delete(status);
+	view_free(status);
 }

@@ -12,7 +12,6 @@
 #include <unistd.h>
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/processes.h"
 #include "client/setup/mounts.h"
 #include "client/proc/process.h"
@@ -138,8 +137,7 @@ static void part_check(struct doctor *doctor, struct part *part, const char *mor
 /* How often the server has died, and when it last did. */
 static void restarts_spell(const struct doctor *doctor, struct part *server, char *out, size_t room)
 {
-	const cJSON *daemon = json_object(doctor->status, "daemon");
-	int64_t restarts = json_int(daemon, "restarts", 0);
+	int64_t restarts = doctor->status ? doctor->status->daemon.restarts : 0;
 	char age[DURATION_TEXT];
 
 	*out = '\0';
@@ -155,15 +153,16 @@ static void restarts_spell(const struct doctor *doctor, struct part *server, cha
 /* Both processes: by the status, or else by their command lines. */
 static void parts_check(struct doctor *doctor)
 {
-	const cJSON *daemon = json_object(doctor->status, "daemon");
-	struct part server = {.about = "server", .pid = (pid_t)json_int(daemon, "pid", 0)};
-	struct part supervisor = {
-		.about = "supervisor", .pid = (pid_t)json_int(daemon, "supervisor_pid", 0)};
+	struct part server = {.about = "server"}, supervisor = {.about = "supervisor"};
 	const struct part *part = &server;
 	char more[96];
 
-	if (!doctor->status)
+	if (doctor->status) {
+		server.pid = (pid_t)doctor->status->daemon.pid;
+		supervisor.pid = (pid_t)doctor->status->daemon.supervisor_pid;
+	} else {
 		parts_find(doctor->mount.root, &server, &supervisor);
+	}
 	if (!server.pid && !supervisor.pid) /* that it does not answer has been said */
 		return;
 	restarts_spell(doctor, &server, more, sizeof(more));
@@ -231,14 +230,14 @@ static void upgrade_advise(
 }
 
 /* Returns true if the daemon has a later version than this lokt, or a later commit of the same version. */
-static bool daemon_is_newer(const cJSON *daemon)
+static bool daemon_is_newer(const struct daemon_view *daemon)
 {
-	const int order = strverscmp(json_text(daemon, "version"), LOKT_VERSION);
+	const int order = strverscmp(daemon->version, LOKT_VERSION);
 	const int64_t own_time = strtoll(LOKT_COMMIT_TIME, NULL, 10);
 
 	if (order != 0)
 		return order > 0;
-	return own_time && json_int(daemon, "commit_time", 0) > own_time;
+	return own_time && daemon->commit_time > own_time;
 }
 
 /* Returns what to do about a lokt that is older than the daemon. */
@@ -253,14 +252,14 @@ static const char *lokt_advice(void)
 /* Compares three builds: this lokt, the loktfs that serves, and the installed one. */
 static void version_check(struct doctor *doctor)
 {
-	const cJSON *daemon = json_object(doctor->status, "daemon");
-	const char *commit = json_text(daemon, "commit");
+	const struct daemon_view *daemon = &doctor->status->daemon;
+	const char *commit = daemon->commit;
 	char serving[BUILD_TEXT], installed[BUILD_TEXT], path[PATH_MAX], todo[FINDING_TEXT];
 	const bool found = installed_find(path, installed);
 	const bool matches = found && strcmp(installed, BUILD) == 0;
 	const bool newer = daemon_is_newer(daemon);
 
-	snprintf(serving, sizeof(serving), "%.32s (%.48s)", json_text(daemon, "version"),
+	snprintf(serving, sizeof(serving), "%.32s (%.48s)", daemon->version,
 		*commit ? commit : "commit not reported");
 	upgrade_advise(todo, matches ? "" : "install both from the newer build, then ",
 		matches ? path : NULL, doctor->mount.root);

@@ -10,6 +10,7 @@
 #include "base/json_exact.h"
 #include "base/output.h"
 #include "base/str.h"
+#include "client/view/view.h"
 
 #define HEAD_COLUMNS 19 /* a finding's level and subject, as in "note  allow_other  " */
 
@@ -144,7 +145,7 @@ int doctor_main(int argc, char **argv)
 	if (!json && *doctor.remount)
 		say("no mount is running; %s", doctor.remount);
 	code = level_count(&doctor, LEVEL_FAIL) > 0 ? CODE_ERROR : CODE_OK;
-	cJSON_Delete(doctor.status);
+	view_free(doctor.status);
 	free(doctor.findings);
 	return code;
 }

@@ -7,10 +7,9 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-#include <cjson/cJSON.h>
-
 #include "client/mount/mount.h"
 #include "client/setup/remount.h"
+#include "client/view/view.h"
 
 enum level { LEVEL_OK, LEVEL_NOTE, LEVEL_WARN, LEVEL_FAIL, LEVELS };
 
@@ -27,10 +26,10 @@ struct doctor {
 	struct finding *findings;   /* owned */
 	size_t count;
 
-	struct mount mount;   /* the one that is looked at; its root is "" when there is none */
-	bool allow_other;     /* what it was mounted with */
-	uid_t owner;          /* who mounted it */
-	cJSON *status;        /* of it; owned; NULL: it does not answer */
+	struct mount mount; /* the one that is looked at; its root is "" when there is none */
+	bool allow_other;   /* what it was mounted with */
+	uid_t owner;        /* who mounted it */
+	struct mount_view *status; /* of it; owned; NULL: it does not answer */
 	pid_t pid;            /* its server, or else its supervisor; 0: not to be seen from here */
 	uid_t uid;            /* whose that is */
 	bool guest;           /* the caller is in a container, and a daemon outside it serves */

@@ -1,5 +1,6 @@
 /* Checks a cluster for `lokt doctor`: this host's session, the members of etcd, and the other hosts. The checks use only
  * what the daemon has already learned from etcd. */
+#include "client/view/view.h"
 #include "doctor.h"
 
 #include <inttypes.h>
@@ -8,7 +9,6 @@
 
 #include "client/cluster.h"
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/moment.h"
 #include "base/str.h"
 
@@ -28,91 +28,89 @@ static bool version_is_old(const char *version)
 }
 
 /* Returns true if the member's present error is a refusal, such as a wrong password, CA or certificate. */
-static bool member_refuses(const cJSON *member)
+static bool member_refuses(const struct etcd_member *member)
 {
-	const char *refusal = json_text(member, "reconnect_error");
+	const char *refusal = member->reconnect_error;
 
-	return *refusal && json_is(member, "error", refusal);
+	return *refusal && strcmp(member->error, refusal) == 0;
 }
 
-static bool member_is_gone(const cJSON *member)
+static bool member_is_gone(const struct etcd_member *member)
 {
-	return !json_true(member, "reachable") && !member_refuses(member);
+	return !member->reachable && !member_refuses(member);
 }
 
 /* Adds a finding that says whether an etcd member answers. The daemon sets "error" for a member that fails or times
  * out, so an unreachable member without an error has not answered the first call yet. */
-static void answer_check(struct doctor *doctor, const cJSON *member)
+static void answer_check(struct doctor *doctor, const struct etcd_member *member)
 {
-	const char *address = json_text(member, "address"), *version = json_text(member, "version");
+	const char *address = member->address, *version = member->version;
 
-	if (json_true(member, "learner") && !json_true(member, "stranger"))
+	if (member->learner && !member->stranger)
 		doctor_add(doctor, LEVEL_NOTE, "etcd", "run etcdctl member promote",
 			"%s is a learner, and does not count for the quorum", address);
-	else if (*json_text(member, "error"))
+	else if (*member->error)
 		doctor_add(doctor, LEVEL_WARN, "etcd",
 			member_is_gone(member)
 				? "if that member is gone for good, mount again without its name in etcd="
 				: "",
-			"%s", json_text(member, "error"));
-	else if (json_true(member, "status_denied"))
+			"%s", member->error);
+	else if (member->status_denied)
 		doctor_add(doctor, LEVEL_OK, "etcd", "",
 			"%s answers, but shows its version and size only to root", address);
-	else if (!json_true(member, "reachable") || !*version)
+	else if (!member->reachable || !*version)
 		doctor_add(doctor, LEVEL_NOTE, "etcd", "", "%s has not answered yet", address);
 	else if (version_is_old(version))
 		doctor_add(doctor, LEVEL_WARN, "etcd", "use etcd 3.4 or later",
 			"%s has the unsupported version %s", address, version);
 	else
 		doctor_add(doctor, LEVEL_OK, "etcd", "", "%s answers in %" PRId64 " ms, version %s",
-			address, json_int(member, "rtt_ms", 0), version);
+			address, member->rtt_ms, version);
 }
 
-static void member_check(struct doctor *doctor, const cJSON *member)
+static void member_check(struct doctor *doctor, const struct etcd_member *member)
 {
-	const char *address = json_text(member, "address");
-	const char *refusal = json_text(member, "reconnect_error");
+	const char *address = member->address;
+	const char *refusal = member->reconnect_error;
 
 	answer_check(doctor, member);
 	if (*refusal && !member_refuses(member))
 		doctor_add(doctor, LEVEL_WARN, "certificate",
 			"correct that before a reconnect kills this host's jobs",
 			"the next connection will fail: %s", refusal);
-	json_each(stranger, member, "stranger_addresses")
+	view_each(stranger, member, stranger_addresses)
 		doctor_add(doctor, LEVEL_WARN, "etcd",
 			"correct DNS, or stop that member and add it to its cluster again",
-			"the address %s of %s belongs to another etcd cluster",
-			stranger->valuestring, address);
-	if (json_true(member, "stranger"))
+			"the address %s of %s belongs to another etcd cluster", stranger->text,
+			address);
+	if (member->stranger)
 		return;
-	json_each(alarm, member, "alarms")
+	view_each(alarm, member, alarms)
 		doctor_add(doctor, LEVEL_FAIL, "etcd",
-			strcmp(alarm->valuestring, "NOSPACE") == 0 ? MAKE_ROOM
-								   : "replace the damaged member",
-			"%s reports the alarm %s", address, alarm->valuestring);
+			strcmp(alarm->text, "NOSPACE") == 0 ? MAKE_ROOM
+							    : "replace the damaged member",
+			"%s reports the alarm %s", address, alarm->text);
 }
 
 /* Checks each etcd member, and then the quorum. The option etcd= need not list every member, so counting the reachable
  * ones cannot prove a quorum. The test is whether etcd has a leader. */
-static void members_check(struct doctor *doctor, const cJSON *cluster)
+static void members_check(struct doctor *doctor, const struct cluster_view *cluster)
 {
 	int count = 0, reached = 0, refusing = 0, gone = 0;
 	const char *advice = "bring the other members back";
 	bool led = false;
 
-	json_each(member, cluster, "members") {
+	view_each(member, cluster, members) {
 		member_check(doctor, member);
-		if (json_true(member, "learner") && !json_true(member, "stranger"))
+		if (member->learner && !member->stranger)
 			continue;
 		count++;
 		refusing += member_refuses(member);
 		gone += member_is_gone(member);
-		if (!json_true(member, "reachable") || json_true(member, "stranger"))
+		if (!member->reachable || member->stranger)
 			continue;
 		reached++;
-		led |= *json_text(member, "version") && !*json_text(member, "error")
-			? json_true(member, "has_leader")
-			: json_is(cluster, "state", "serving");
+		led |= *member->version && !*member->error ? member->has_leader : cluster->serving;
 	}
 	if (refusing > gone)
 		advice = "correct the errors above";
@@ -132,18 +130,18 @@ static void members_check(struct doctor *doctor, const cJSON *cluster)
 			"etcd has a leader; %d of %d members are reachable", reached, count);
 }
 
-static void quota_check(struct doctor *doctor, const cJSON *cluster)
+static void quota_check(struct doctor *doctor, const struct cluster_view *cluster)
 {
-	const int64_t quota = json_int(cluster, "quota_bytes", 0);
+	const int64_t quota = cluster->quota_bytes;
 	int64_t percent = 0;
 
 	if (quota > 0)
-		percent = json_int(cluster, "used_bytes", 0) * 100 / quota;
+		percent = cluster->used_bytes * 100 / quota;
 	const enum level level = percent >= QUOTA_FAIL ? LEVEL_FAIL
 		: percent >= QUOTA_WARN                ? LEVEL_WARN
 						       : LEVEL_OK;
 
-	if (json_int(cluster, "used_bytes", 0) == 0)
+	if (cluster->used_bytes == 0)
 		doctor_add(doctor, LEVEL_NOTE, "quota", "", "etcd has not reported its size");
 	else
 		doctor_add(doctor, level, "quota", level == LEVEL_OK ? "" : MAKE_ROOM,
@@ -153,14 +151,14 @@ static void quota_check(struct doctor *doctor, const cJSON *cluster)
 
 /* Warns if a cluster on this etcd still keeps its log in etcd's history, as one created by an older loktfs does. That
  * history must not be compacted. */
-static void history_check(struct doctor *doctor, const cJSON *cluster)
+static void history_check(struct doctor *doctor, const struct cluster_view *cluster)
 {
-	const char *name = json_text(cluster, "history_kept_for");
+	const char *name = cluster->history_kept_for;
 	char todo[FINDING_TEXT];
 
 	if (!*name)
 		return;
-	if (json_is(cluster, "name", name)) {
+	if (strcmp(cluster->name, name) == 0) {
 		doctor_add(doctor, LEVEL_WARN, "history",
 			"keep etcd's auto-compaction off until this warning is gone",
 			"%s still has its log in etcd's history, where an older loktfs kept it",
@@ -174,32 +172,19 @@ static void history_check(struct doctor *doctor, const cJSON *cluster)
 	doctor_add(doctor, LEVEL_WARN, "history", todo,
 		"the cluster %s of an older loktfs needs etcd's history from revision %" PRId64
 		" on, so etcd %s",
-		name, json_int(cluster, "history_from", 0),
-		json_true(cluster, "compacts") ? "is not compacted and fills up"
-					       : "must not be compacted");
+		name, cluster->history_from,
+		cluster->compacts ? "is not compacted and fills up" : "must not be compacted");
 }
 
-static void compaction_check(struct doctor *doctor, const cJSON *cluster)
+static void compaction_check(struct doctor *doctor, const struct cluster_view *cluster)
 {
-	if (json_true(cluster, "compaction_denied"))
+	if (cluster->compaction_denied)
 		doctor_add(doctor, LEVEL_WARN, "history",
-			*json_text(cluster, "history_kept_for")
+			*cluster->history_kept_for
 				? "grant this user the role root"
 				: "turn on etcd's auto-compaction and mount with compact=no, or grant this user the role root",
 			"etcd lets only root compact, so it may fill up");
 	history_check(doctor, cluster);
-}
-
-/* Returns the member of etcd with the earliest time under `key`, or NULL if none has one. */
-static const cJSON *earliest_find(const cJSON *cluster, const char *key)
-{
-	const cJSON *first = NULL;
-
-	json_each(member, cluster, "members")
-		if (*json_text(member, key) &&
-			(!first || strcmp(json_text(member, key), json_text(first, key)) < 0))
-			first = member;
-	return first;
 }
 
 static void expiry_report(struct doctor *doctor, const char *end, bool of_ca, const char *whose)
@@ -215,29 +200,38 @@ static void expiry_report(struct doctor *doctor, const char *end, bool of_ca, co
 		left <= 0 ? "expired" : "expires", end);
 }
 
-/* Reports on the certificate or CA that expires first. `leaf_key` and `ca_key` name the JSON members with the expiry
- * times. `whose` names the certificate's owner in the message; if it is NULL, the etcd member's address is used. */
-static void chain_check(struct doctor *doctor, const cJSON *cluster, const char *leaf_key,
-	const char *ca_key, const char *whose)
+/* Reports on the certificate or CA that expires first. It looks at the chain of this host if `client` is true, and
+ * otherwise at those of the members. */
+static void chain_check(struct doctor *doctor, const struct cluster_view *cluster, bool client)
 {
-	const cJSON *leaf = earliest_find(cluster, leaf_key), *ca = earliest_find(cluster, ca_key);
+	const char *leaf = NULL, *ca = NULL, *leaf_of = NULL, *ca_of = NULL;
 
-	if (!leaf)
-		return;
-	const bool of_ca = ca && strcmp(json_text(ca, ca_key), json_text(leaf, leaf_key)) < 0;
-	const cJSON *member = of_ca ? ca : leaf;
+	view_each(member, cluster, members) {
+		const struct expiry *expiry = client ? &member->client : &member->own;
+		const char *whose = client ? "this host" : member->address;
 
-	expiry_report(doctor, json_text(member, of_ca ? ca_key : leaf_key), of_ca,
-		whose ? whose : json_text(member, "address"));
+		if (*expiry->leaf && (!leaf || strcmp(expiry->leaf, leaf) < 0)) {
+			leaf = expiry->leaf;
+			leaf_of = whose;
+		}
+		if (*expiry->ca && (!ca || strcmp(expiry->ca, ca) < 0)) {
+			ca = expiry->ca;
+			ca_of = whose;
+		}
+	}
+	if (leaf && ca && strcmp(ca, leaf) < 0)
+		expiry_report(doctor, ca, true, ca_of);
+	else if (leaf)
+		expiry_report(doctor, leaf, false, leaf_of);
 }
 
-static void host_check(struct doctor *doctor, const cJSON *host)
+static void host_check(struct doctor *doctor, const struct host_view *host)
 {
-	const char *name = json_text(host, "name");
-	const int64_t clock = json_int(host, "clock_ms", 0);
+	const char *name = host->name;
+	const int64_t clock = host->clock_ms;
 	char text[DURATION_TEXT];
 
-	if (json_is(host, "state", "differs"))
+	if (host->differs)
 		doctor_add(doctor, LEVEL_FAIL, "hosts",
 			"check its memory and version, then mount it again",
 			"the log of %s differs", name);
@@ -250,51 +244,50 @@ static void host_check(struct doctor *doctor, const cJSON *host)
 
 /* Adds a single warning if any hosts are silent. It adds none unless this host is in the state "serving", since
  * otherwise all hosts would seem silent to it. */
-static void silence_check(struct doctor *doctor, const cJSON *cluster)
+static void silence_check(struct doctor *doctor, const struct cluster_view *cluster)
 {
 	char text[DURATION_TEXT];
 	int count;
-	const cJSON *host = cluster_silent(cluster, &count);
+	const struct host_view *host = cluster_silent(cluster, &count);
 
-	if (!host || !json_is(cluster, "state", "serving"))
+	if (!host || !cluster->serving)
 		return;
-	duration_spell(text, json_int(host, "silent_ms", 0));
+	duration_spell(text, host->silent_ms);
 	doctor_add(doctor, LEVEL_WARN, "hosts", "run lokt doctor there",
-		"%s has been silent for %s%s", json_text(host, "name"), text,
+		"%s has been silent for %s%s", host->name, text,
 		count > 1 ? "; lokt status --hosts lists more silent hosts" : "");
 }
 
 /* Adds one note if any hosts have left the cluster, and another if any host supports a newer protocol version ("rules")
  * than the cluster uses. */
-static void hosts_note(struct doctor *doctor, const cJSON *cluster)
+static void hosts_note(struct doctor *doctor, const struct cluster_view *cluster)
 {
-	const cJSON *gone = NULL, *newer = NULL;
+	const struct host_view *gone = NULL, *newer = NULL;
 	char text[DURATION_TEXT];
 	int count = 0;
 
-	json_each(host, cluster, "hosts") {
-		if (!json_is(host, "state", "gone")) {
-			if (!newer && json_int(host, "rules", 0) > json_int(cluster, "rules", 0))
+	view_each(host, cluster, hosts) {
+		if (!host->gone) {
+			if (!newer && host->rules > cluster->rules)
 				newer = host;
-		} else if (!cluster_has_name(cluster, json_text(host, "name")) &&
-			(count++ == 0 ||
-				json_int(host, "silent_ms", 0) <= json_int(gone, "silent_ms", 0))) {
+		} else if (!cluster_has_name(cluster, host->name) &&
+			(count++ == 0 || host->silent_ms <= gone->silent_ms)) {
 			gone = host;
 		}
 	}
-	duration_spell(text, json_int(gone, "silent_ms", 0));
+	duration_spell(text, gone ? gone->silent_ms : 0);
 	if (gone)
 		doctor_add(doctor, LEVEL_NOTE, "hosts", "",
-			"%s is gone, and its session ended %s ago%s", json_text(gone, "name"), text,
+			"%s is gone, and its session ended %s ago%s", gone->name, text,
 			count > 1 ? "; lokt status --hosts lists earlier ones" : "");
 	if (newer)
 		doctor_add(doctor, LEVEL_NOTE, "hosts", "run loktfs --upgrade on the other hosts",
-			"%s knows newer rules than the cluster uses", json_text(newer, "name"));
+			"%s knows newer rules than the cluster uses", newer->name);
 }
 
 void cluster_check(struct doctor *doctor)
 {
-	const cJSON *cluster = json_object(doctor->status, "cluster");
+	const struct cluster_view *cluster = doctor->status ? doctor->status->cluster : NULL;
 	char text[CLUSTER_TEXT];
 	size_t before;
 
@@ -304,19 +297,18 @@ void cluster_check(struct doctor *doctor)
 		doctor_add(doctor, LEVEL_FAIL, "cluster", "see FAILURES in lokt-cluster(7)", "%s",
 			text);
 	else
-		doctor_add(doctor, LEVEL_OK, "cluster", "", "this host serves %s",
-			json_text(cluster, "name"));
+		doctor_add(doctor, LEVEL_OK, "cluster", "", "this host serves %s", cluster->name);
 	members_check(doctor, cluster);
 	quota_check(doctor, cluster);
 	compaction_check(doctor, cluster);
-	chain_check(doctor, cluster, "cert_expires_at", "ca_expires_at", NULL);
-	chain_check(doctor, cluster, "client_cert_expires_at", "client_ca_expires_at", "this host");
+	chain_check(doctor, cluster, false);
+	chain_check(doctor, cluster, true);
 	before = doctor->count;
-	json_each(host, cluster, "hosts")
+	view_each(host, cluster, hosts)
 		host_check(doctor, host);
 	silence_check(doctor, cluster);
 	hosts_note(doctor, cluster);
-	if (doctor->count == before && json_is(cluster, "state", "serving"))
+	if (doctor->count == before && cluster->serving)
 		doctor_add(doctor, LEVEL_OK, "hosts", "", "%d live, and their clocks agree",
-			json_count(cluster, "hosts"));
+			view_count(cluster->hosts));
 }

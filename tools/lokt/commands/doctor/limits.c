@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/json.h"
 #include "base/user.h"
 #include "doctor.h"
 
@@ -13,8 +12,7 @@
  * users together, and is reported only from WARN_PERCENT on. */
 static void use_report(struct doctor *doctor, const char *limit, int64_t uid, int percent)
 {
-	const cJSON *settings = json_object(json_object(doctor->status, "log"), "settings");
-	const char *value = json_text(settings, limit); /* N/TOTAL */
+	const char *value = status_limit(doctor->status, limit); /* N/TOTAL */
 	const char *slash = strchr(value, '/');
 	const enum level level = percent >= WARN_PERCENT ? LEVEL_WARN : LEVEL_NOTE;
 	char user[USER_TEXT], todo[FINDING_TEXT];

@@ -1,4 +1,5 @@
 /* The log's head against the status, and the clock against the log. */
+#include "client/view/view.h"
 #include "doctor.h"
 
 #include <errno.h>
@@ -53,17 +54,16 @@ static char *head_read(const void *data)
 {
 	const struct mount *mount = data;
 	char path[PATH_MAX], *status = NULL, *line = NULL, *both = NULL;
-	cJSON *object;
+	struct mount_view *object;
 	struct stat st;
 	int fd = mount_path(mount, "", "audit.jsonl", path) == 0 ? open(path, O_RDONLY) : -1;
 
 	if (fd < 0 || fstat(fd, &st) < 0 || mount_status_path(mount, NULL, path) != 0 ||
-		!(status = json_slurp(path)) || !(object = json_parse(status)))
+		!(status = json_slurp(path)) || !(object = status_parse(status)))
 		return NULL;
 	for (off_t window = WINDOW; !line && window <= WINDOW_MOST; window *= 16)
-		line = line_find(
-			fd, st.st_size, window, json_int(json_object(object, "log"), "seq", -1));
-	cJSON_Delete(object);
+		line = line_find(fd, st.st_size, window, object->log.seq);
+	view_free(object);
 	status[strcspn(status, "\n")] = '\0';
 	if (!line || asprintf(&both, "%s\n%s", status, line) < 0)
 		return NULL;
@@ -71,9 +71,9 @@ static char *head_read(const void *data)
 }
 
 /* The wall clock must not be before what was logged: freezes and leases go by it over a reboot. */
-static void clock_check(struct doctor *doctor, const cJSON *line)
+static void clock_check(struct doctor *doctor, const struct event *line)
 {
-	int64_t age = moment_age_ms(json_text(line, "ts"));
+	int64_t age = line ? moment_age_ms(line->ts) : 0;
 	char text[DURATION_TEXT];
 
 	duration_spell(text, -age);
@@ -112,17 +112,17 @@ static void ntp_check(struct doctor *doctor)
 	free(synchronised);
 }
 
-static void head_check(struct doctor *doctor, const cJSON *log, const char *line)
+static void head_check(struct doctor *doctor, const struct log_view *log, const char *line)
 {
 	char prev[SEAL_ROOM], h[SEAL_ROOM];
-	int64_t seq = json_int(log, "seq", -1);
+	int64_t seq = log->seq;
 
 	if (!seal_check(line, strlen(line), prev, h))
 		doctor_add(doctor, LEVEL_FAIL, "log", offer("for details:\tlokt audit verify"),
 			"the last line of the log (%" PRId64
 			") was changed: its hash does not match",
 			seq);
-	else if (strcmp(h, json_text(log, "h")) != 0)
+	else if (strcmp(h, log->h) != 0)
 		doctor_add(doctor, LEVEL_FAIL, "log", offer("for details:\tlokt audit verify"),
 			"line %" PRId64 " of the log is not the one that status.json names", seq);
 	else
@@ -151,10 +151,10 @@ static void writable_check(struct doctor *doctor)
 }
 
 /* Checks the disk under a host's copy of its cluster's log. */
-static void copy_check(struct doctor *doctor, const cJSON *cluster)
+static void copy_check(struct doctor *doctor, const struct cluster_view *cluster)
 {
-	const int64_t stall_ms = json_int(cluster, "disk_stall_ms", 0);
-	const char *error = json_text(cluster, "disk_error");
+	const int64_t stall_ms = cluster->disk_stall_ms;
+	const char *error = cluster->disk_error;
 	char text[DURATION_TEXT];
 
 	duration_spell(text, stall_ms);
@@ -170,17 +170,19 @@ static void copy_check(struct doctor *doctor, const cJSON *cluster)
 void log_check(struct doctor *doctor)
 {
 	char *both = doctor->status ? timed_call(head_read, &doctor->mount) : NULL, *line;
-	cJSON *status = NULL, *event = NULL;
-	const bool cluster = json_object(doctor->status, "cluster");
+	struct mount_view *status = NULL;
+	struct event *event = NULL;
+	const bool cluster = doctor->status && doctor->status->cluster;
 
 	if (!doctor->status)
 		return;
 	line = both ? strchr(both, '\n') : NULL;
 	if (line) {
 		*line++ = '\0';
-		status = json_parse(both);
-		event = json_parse(line);
-		head_check(doctor, json_object(status, "log"), line);
+		status = status_parse(both);
+		event = event_parse(line);
+		if (status)
+			head_check(doctor, &status->log, line);
 	} else if (cluster) {
 		doctor_add(doctor, LEVEL_WARN, "log", "check the disk of its state directory",
 			"this host's copy of the audit log lacks the latest line");
@@ -192,10 +194,10 @@ void log_check(struct doctor *doctor)
 		writable_check(doctor);
 		clock_check(doctor, event);
 	} else {
-		copy_check(doctor, json_object(doctor->status, "cluster"));
+		copy_check(doctor, doctor->status->cluster);
 	}
 	ntp_check(doctor);
-	cJSON_Delete(status);
-	cJSON_Delete(event);
+	view_free(status);
+	view_free(event);
 	free(both);
 }

@@ -13,7 +13,6 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
-#include "base/json.h"
 #include "base/str.h"
 #include "base/system.h"
 #include "client/setup/mounts.h"
@@ -190,7 +189,7 @@ static void background_check(struct doctor *doctor)
 /* The kernel cannot freeze a process that waits for the answer of a daemon which it has frozen already. */
 static void suspend_check(struct doctor *doctor)
 {
-	int64_t waiters = json_int(json_object(doctor->status, "totals"), "waiters", 0);
+	int64_t waiters = doctor->status ? doctor->status->totals.waiters : 0;
 	char states[64];
 
 	if (waiters > 0 && doctor_line("/sys/power/state", states, sizeof(states)))

@@ -1,4 +1,5 @@
 /* Where the mount is, whether it answers, and whether it comes back after a reboot. */
+#include "client/view/view.h"
 #include "doctor.h"
 
 #include <errno.h>
@@ -7,7 +8,6 @@
 #include <string.h>
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/system.h"
 #include "client/setup/boot.h"
 #include "client/setup/mounts.h"
@@ -154,15 +154,14 @@ static void answer_check(struct doctor *doctor)
 	int err = errno;
 
 	took = monotonic_ms() - began;
-	doctor->status = text ? json_parse(text) : NULL;
+	doctor->status = text ? status_parse(text) : NULL;
 	doctor->guest = (doctor->status || (!text && err == EACCES)) && mounts_in_container() &&
-		!process_is_named(
-			json_int(json_object(doctor->status, "daemon"), "pid", 0), "loktfs");
+		!process_is_named(doctor->status ? doctor->status->daemon.pid : 0, "loktfs");
 	free(text);
 	duration_spell(spelt, took);
 	if (!text)
 		answer_refused(doctor, err);
-	else if (!doctor->status || json_int(doctor->status, "version", 0) != 1)
+	else if (!doctor->status || doctor->status->version != 1)
 		doctor_add(doctor, LEVEL_FAIL, "answer", "install lokt and loktfs of one version",
 			"this lokt does not understand status.json");
 	else if (took > SLOW_MS)
@@ -198,13 +197,13 @@ static void boot_check(struct doctor *doctor)
 
 	if (!doctor->status || !boot_is_forgotten(advice, doctor->mount.root, doctor->status))
 		return;
-	cJSON *records = records_read(&doctor->mount, NULL);
+	struct records *records = records_read(&doctor->mount, NULL);
 
 	if (!text_append_whole(todo, sizeof(todo), "%s", advice))
 		strcpy(todo, offer("to mount it at boot:\tlokt mount --boot"));
 	if (records_count_watches(records) > 0)
 		doctor_add(doctor, LEVEL_WARN, "boot", todo, BOOT_FORGOTTEN);
-	cJSON_Delete(records);
+	view_free(records);
 }
 
 void mounted_check(struct doctor *doctor, const char *flag)

@@ -1,5 +1,6 @@
 /* Holders, freezes and cooldowns that somebody may want to know of. */
 #include "base/str.h"
+#include "client/view/view.h"
 #include "doctor.h"
 
 #include <inttypes.h>
@@ -10,8 +11,6 @@
 #include "explain/named.h"
 #include "explain/why/heirs.h"
 #include "client/freeze.h"
-#include "client/proc/holder.h"
-#include "base/json.h"
 #include "client/proc/keeper.h"
 #include "base/output.h"
 #include "explain/refusal.h"
@@ -22,37 +21,35 @@
 #define EACH 8 /* at most so many lines */
 
 /* Describes what is unusual about a hold. Returns NULL if nothing is. */
-static const char *hold_odd(const cJSON *holder)
+static const char *hold_odd(const struct party *holder)
 {
-	const struct party party = party_of(holder);
-	const char *process = json_text(holder, "pid_status");
+	const char *process = holder->pid_status;
 
-	if (cJSON_GetObjectItemCaseSensitive(holder, "keepers"))
-		return strcmp(process, "dead") == 0
-			? "its process has ended, another inherited the lock"
-			: "its process closed it, another inherited the lock";
-	if (*party.call && party.dead)
+	if (holder->state == PARTY_INHERITED || holder->state == PARTY_UNSEEN)
+		return holder->dead ? "its process has ended, another inherited the lock"
+				    : "its process closed it, another inherited the lock";
+	if (*holder->call && holder->dead)
 		return "the lock lasts until that process closes the file";
-	if (*keeper_text(&party))
-		return keeper_text(&party);
-	if (!party.lease && !host_is_remote(holder) && strcmp(process, "unknown") == 0)
+	if (*keeper_text(holder))
+		return keeper_text(holder);
+	if (!party_has_lease(holder) && !holder->by.remote && strcmp(process, "unknown") == 0)
 		return "the daemon cannot see its process";
-	if (!*party.call && party.age_ms > DAY_MS && json_int(holder, "ttl_ms", -1) < 0)
+	if (!*holder->call && holder->age_ms > DAY_MS && holder->ttl_ms < 0)
 		return "held for over a day without a TTL";
 	return NULL;
 }
 
 /* Appends how to break the hold on a name. */
-static void break_append(
-	char todo[FINDING_TEXT], const struct mount *mount, const char *name, const cJSON *holder)
+static void break_append(char todo[FINDING_TEXT], const struct mount *mount, const char *name,
+	const struct party *holder)
 {
 	char suffix[32], path[PATH_MAX], word[WORD_QUOTED];
 
-	snprintf(suffix, sizeof(suffix), "@token=%" PRId64, json_int(holder, "token", 0));
+	snprintf(suffix, sizeof(suffix), "@token=%" PRId64, holder->token);
 	if (!text_append_whole(todo, FINDING_TEXT, "%s",
 		    offer("if it is stuck, its user or an admin can break it:\tlokt unlock --force %s "
 			  "--token %" PRId64,
-			    name, party_of(holder).token)) ||
+			    name, holder->token)) ||
 		mount_entry(mount, "locks", name, suffix, path) != 0)
 		return;
 	word_quote(word, path);
@@ -60,11 +57,12 @@ static void break_append(
 }
 
 /* One line for a hold that is odd. */
-static void hold_note(struct doctor *doctor, const char *name, const cJSON *holder, const char *odd)
+static void hold_note(
+	struct doctor *doctor, const char *name, const struct party *holder, const char *odd)
 {
 	char todo[FINDING_TEXT] = "", word[WORD_QUOTED];
 	int64_t parent;
-	char *command = keeper_first(holder) ? heirs_kill_command(holder, &parent) : NULL;
+	char *command = holder->keepers ? heirs_kill_command(holder, &parent) : NULL;
 
 	if (command) /* a long one leaves room for the rest; lokt why prints it */
 		text_append_whole(todo, sizeof(todo) / 2, "%s ends what keeps it; ", command);
@@ -73,7 +71,7 @@ static void hold_note(struct doctor *doctor, const char *name, const cJSON *hold
 	if (spelling_is_path(name))
 		text_append_whole(
 			todo, sizeof(todo), "%s", offer("for details:\tlokt why %s", word));
-	else if (*party_of(holder).call)
+	else if (*holder->call)
 		text_append(todo, sizeof(todo),
 			"if it is stuck, end the process that has the file open");
 	else
@@ -86,26 +84,26 @@ static void hold_note(struct doctor *doctor, const char *name, const cJSON *hold
 
 static void holders_check(struct doctor *doctor)
 {
-	const cJSON *cluster = json_object(doctor->status, "cluster");
+	const struct cluster_view *cluster = doctor->status->cluster;
 	int odd = 0, all = 0;
 
 	/* A host that is cut off still shows the holds that have ended since, and those would look inherited. */
-	if (cluster && !json_is(cluster, "state", "serving")) {
+	if (cluster && !cluster->serving) {
 		doctor_add(doctor, LEVEL_NOTE, "holders", "",
 			"not checked, because this host is not serving");
 		return;
 	}
-	json_each(lock, doctor->status, "locks") {
+	view_each(lock, doctor->status, locks) {
 		if (named_is_pool(lock)) /* its slots have the same holders */
 			continue;
-		json_each(holder, lock, "holders") {
-			const char *what = json_true(lock, "deleted")
+		view_each(holder, lock, holders) {
+			const char *what = lock->deleted
 				? "its file was removed, so it does not lock a new one"
 				: hold_odd(holder);
 
 			all++;
 			if (what && odd++ < EACH)
-				hold_note(doctor, json_text(lock, "name"), holder, what);
+				hold_note(doctor, lock->name, holder, what);
 		}
 	}
 	if (odd > EACH)
@@ -120,11 +118,11 @@ static void freezes_check(struct doctor *doctor)
 {
 	int count = 0;
 
-	freezes_each(freeze, doctor->status) {
-		const char *name = json_text(freeze, "name");
+	view_each(freeze, doctor->status, freezes) {
+		const char *name = freeze->name;
 		bool all = strcmp(name, "@all") == 0;
 
-		if (!all && json_int(freeze, "remaining_ms", SOON_MS) >= SOON_MS)
+		if (!all && freeze->left_ms >= SOON_MS)
 			continue;
 		const char *lift = offer("to lift it:\tlokt unfreeze %s", freeze_operands(freeze));
 
@@ -141,19 +139,18 @@ static void cooldowns_check(struct doctor *doctor)
 	char todo[FINDING_TEXT];
 	int count = 0;
 
-	json_each(lock, doctor->status, "locks") {
-		const int waiting = json_count(lock, "waiters") - lock_of(lock).ahead;
-		const char *name = json_text(lock, "name");
+	view_each(lock, doctor->status, locks) {
+		const int waiting = lock->nwaiters - lock->ahead;
+		const char *name = lock->name;
 
-		if (waiting == 0 || json_object(lock, "holder") || count++ >= EACH)
+		if (waiting == 0 || lock->holders || count++ >= EACH)
 			continue;
 		snprintf(todo, sizeof(todo), "%s",
 			offer("to clear it:\tlokt unlock --force %.128s --token %" PRId64, name,
-				json_int(json_object(lock, "cooldown"), "token", 0)));
+				lock->cooldown->token));
 		doctor_add(doctor, LEVEL_NOTE, "cooldowns", todo,
 			"%.128s is %.300s; %d wait%s for its end", name,
-			cooldown_text(json_object(lock, "cooldown")), waiting,
-			waiting > 1 ? "" : "s");
+			cooldown_text(lock->cooldown), waiting, waiting > 1 ? "" : "s");
 	}
 }
 
@@ -161,7 +158,7 @@ void people_check(struct doctor *doctor)
 {
 	if (!doctor->status)
 		return;
-	keepers_find(doctor->mount.root, doctor->status);
+	keepers_find(doctor->mount.root, doctor->status->locks);
 	holders_check(doctor);
 	freezes_check(doctor);
 	cooldowns_check(doctor);

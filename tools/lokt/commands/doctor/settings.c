@@ -6,7 +6,6 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#include "base/json.h"
 #include "core/base/linux.h"
 #include "doctor.h"
 
@@ -100,8 +99,8 @@ static void remote_check(struct doctor *doctor)
 {
 	struct statfs fs;
 
-	if (doctor->status && !json_object(doctor->status, "cluster") &&
-		statfs(doctor->state, &fs) == 0 && magic_is_remote((uint32_t)fs.f_type))
+	if (doctor->status && !doctor->status->cluster && statfs(doctor->state, &fs) == 0 &&
+		magic_is_remote((uint32_t)fs.f_type))
 		doctor_add(doctor, LEVEL_NOTE, "state",
 			"move it to a local disk; see A SHARED HOME in loktfs(8)",
 			"%.200s is on a network file system: "

@@ -14,7 +14,6 @@
 #include <unistd.h>
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "core/base/loss.h"
 
 #define MIB (1024ULL * 1024)
@@ -75,7 +74,7 @@ static void bytes_check(struct doctor *doctor, unsigned long long free_bytes)
 
 	if (!wanted && free_bytes < SPACE_LEAST)
 		doctor_add(doctor, free_bytes < MIB ? LEVEL_FAIL : LEVEL_WARN, "space",
-			json_object(doctor->status, "cluster")
+			doctor->status && doctor->status->cluster
 				? "free some space, or this host's audit log gets a gap"
 				: "free some space: this daemon grants no locks on a full disk",
 			"%llu MiB are free for the log", free_bytes / MIB);
@@ -118,8 +117,8 @@ static void lasting_check(struct doctor *doctor)
 		(fs.f_type == TMPFS_MAGIC || (unsigned int)fs.f_type == RAMFS_MAGIC))
 		doctor_add(doctor, LEVEL_WARN, "state", "mount with -o state=DIR on a disk",
 			"%.200s is in memory: %s are lost at a reboot", doctor->state,
-			json_object(doctor->status, "cluster") ? "this host's ids and audit log"
-							       : "tokens, freezes and leases");
+			doctor->status && doctor->status->cluster ? "this host's ids and audit log"
+								  : "tokens, freezes and leases");
 }
 
 /* What failed its check was put there, for somebody to look at. */

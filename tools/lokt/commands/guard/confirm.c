@@ -9,11 +9,11 @@
 #include <sys/timerfd.h>
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/output.h"
 #include "client/cluster.h"
 #include "client/log/history.h"
 #include "client/proc/process.h"
+#include "client/view/view.h"
 #include "core/base/ioctls.h"
 #include "renewer.h"
 
@@ -29,13 +29,13 @@
 static int session_read(struct watchdog *watchdog, int64_t *until_ms)
 {
 	const int64_t asked_ms = boot_ms();
-	cJSON *cluster = cluster_read(&watchdog->mount);
+	struct cluster_view *cluster = cluster_read(&watchdog->mount);
 
 	if (!cluster)
 		return errno ? errno : EBADMSG;
-	watchdog->loading = json_is(cluster, "state", "loading");
-	*until_ms = asked_ms + json_int(cluster, "deadline_ms", 0);
-	cJSON_Delete(cluster);
+	watchdog->loading = cluster->loading;
+	*until_ms = asked_ms + cluster->deadline_ms;
+	view_free(cluster);
 	return 0;
 }
 
@@ -199,20 +199,19 @@ void confirm_weigh(struct watchdog *watchdog)
 {
 	const bool leased = watchdog->lease != NULL;
 	int64_t until_ms = 0;
-	cJSON *event;
+	struct event *event;
 
 	if (boot_ms() >= watchdog->known.deadline_ms ||
 		(watchdog->cluster && !leased &&
 			(session_read(watchdog, &until_ms) || until_ms <= boot_ms())))
 		return;
-	event = history_last(&watchdog->mount, leased ? "force-break" : "stale-break", NULL,
-		"token", (int64_t)watchdog->hold.token);
+	event = history_last(
+		&watchdog->mount, leased ? "force-break" : "stale-break", watchdog->hold.token);
 	/* With --under-lease, a normal unlock by the lease's owner counts as a forced one. */
 	if (!event && leased && watchdog->lease->variable)
-		event = history_last(
-			&watchdog->mount, "release", NULL, "token", (int64_t)watchdog->hold.token);
+		event = history_last(&watchdog->mount, "release", watchdog->hold.token);
 	watchdog->known.last_ms = (leased ? event != NULL : event == NULL) ? NEVER : 0;
-	cJSON_Delete(event);
+	view_free(event);
 }
 
 int confirm_wait_ms(const struct watchdog *watchdog, int err)

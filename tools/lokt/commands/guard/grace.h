@@ -9,6 +9,8 @@
 
 #include "duty.h"
 
+struct job_slots;
+
 /* The shortest --grace. Below it, guard's safety margin would not cover a lease that the cluster ends slightly early. */
 #define GRACE_LEAST_MS 5000
 /* The longest --grace: 24 days, for which the lease needs the longest valid TTL. */
@@ -21,7 +23,7 @@ int grace_prepare(struct duty *duty, struct request *request);
 
 /* Starts the process that renews the lease of --grace, takes that lease, and adds its slots to `slots`. If
  * duty::reentered is set, an ancestor has the lease already, so this only starts the process. Returns 0 or an errno. */
-int grace_take(struct duty *duty, struct request *request, bool quiet, cJSON *slots);
+int grace_take(struct duty *duty, struct request *request, bool quiet, struct job_slots *slots);
 
 /* Prints a message for an error of grace_take() that is specific to --grace. Returns false if `err` is an ordinary
  * refusal, which the caller must report. */

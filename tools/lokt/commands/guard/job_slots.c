@@ -8,36 +8,51 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/json.h"
 #include "base/output.h"
 #include "base/str.h"
 #include "client/hold.h"
 #include "client/mount/name.h"
 #include "client/mount/request.h"
+#include "client/view/view.h"
 #include "core/base/spec.h"
 
-static bool slot_is_named(const struct request *request, const cJSON *pool, const cJSON *slot)
+static bool slot_is_named(const struct request *request, const char *pool, const char *slot)
 {
-	return names_have(request->names, str("%s.%s", pool->string, cJSON_GetStringValue(slot)));
+	return names_have(request->names, str("%s.%s", pool, slot));
 }
 
-/* `pool` is a member of "slot_names". */
-static void names_add(cJSON *slots, const cJSON *pool, const struct request *request)
+static void pool_add(struct job_slots *slots, const char *name, const char *list)
+{
+	const struct job_pool pool = {str("%s", name), str("%s", list)};
+
+	array_add(slots, pool);
+	memory_require(slots->failed ? nullptr : slots);
+}
+
+static bool pool_is_added(const struct job_slots *slots, const char *name)
+{
+	array_each(pool, slots)
+		if (strcmp(pool->name, name) == 0)
+			return true;
+	return false;
+}
+
+static void names_add(
+	struct job_slots *slots, const struct pool_slots *pool, const struct request *request)
 {
 	int64_t unnamed = (int64_t)MAX(request->take, 1);
 	char list[SLOTS_TEXT] = "";
 
-	json_each_in(slot, pool)
-		unnamed -= slot_is_named(request, pool, slot);
-	json_each_in(slot, pool)
-		if (slot_is_named(request, pool, slot) || unnamed-- > 0)
-			text_append(list, sizeof(list), "%s%s", *list ? "," : "",
-				cJSON_GetStringValue(slot));
-	memory_require(cJSON_AddStringToObject(slots, pool->string, list));
+	view_each(slot, pool, slots)
+		unnamed -= slot_is_named(request, pool->pool, slot->text);
+	view_each(slot, pool, slots)
+		if (slot_is_named(request, pool->pool, slot->text) || unnamed-- > 0)
+			text_append(list, sizeof(list), "%s%s", *list ? "," : "", slot->text);
+	pool_add(slots, pool->pool, list);
 }
 
-static void numbers_add(
-	cJSON *slots, const cJSON *hold, const char *name, const struct request *request)
+static void numbers_add(struct job_slots *slots, const struct party *hold, const char *name,
+	const struct request *request)
 {
 	uint32_t numbers[SLOTS_MOST];
 	const size_t count = slots_read(numbers, hold, name);
@@ -47,18 +62,18 @@ static void numbers_add(
 		text_append(list, sizeof(list), "%s%" PRIu32, i ? "," : "", numbers[i]);
 	/* The mount numbers no holder of a lock with one slot, unless that is declared. */
 	if (count > 0 || request->slots == 1)
-		memory_require(cJSON_AddStringToObject(slots, name, count > 0 ? list : "0"));
+		pool_add(slots, name, count > 0 ? list : "0");
 }
 
-void job_slots_add(cJSON *slots, const cJSON *hold, const char *name, const struct request *request)
+void job_slots_add(struct job_slots *slots, const struct party *hold, const char *name,
+	const struct request *request)
 {
 	char names[SPEC_MAX + 1] = "", each[NAME_MAX_LEN + 1];
 
-	json_each(pool, hold, "slot_names")
-		if (names_use_pool(request->names, pool->string) &&
-			!*json_text(slots, pool->string))
+	view_each(pool, hold, pools)
+		if (names_use_pool(request->names, pool->pool) && !pool_is_added(slots, pool->pool))
 			names_add(slots, pool, request);
-	if (json_object(hold, "slot_names"))
+	if (hold->pools)
 		return;
 	for (const char *rest = name ? name : request->names; names_next(&rest, each);)
 		names_insert(names, each); /* sorts them */
@@ -66,10 +81,9 @@ void job_slots_add(cJSON *slots, const cJSON *hold, const char *name, const stru
 		numbers_add(slots, hold, each, request);
 }
 
-void job_slots_clear(cJSON *slots)
+void job_slots_clear(struct job_slots *slots)
 {
-	while (slots->child)
-		cJSON_DeleteItemFromArray(slots, 0);
+	array_finish(slots);
 }
 
 static const char *variable_of(const char *pool)
@@ -83,17 +97,17 @@ static const char *variable_of(const char *pool)
 	return variable;
 }
 
-int job_slots_export(const cJSON *slots, const struct request *request)
+int job_slots_export(const struct job_slots *slots, const struct request *request)
 {
 	char all[SLOTS_TEXT] = "", name[NAME_MAX_LEN + 1];
 
 	/* A hold with very many slots has no numbers. */
 	for (const char *names = request->names; request->slots && names_next(&names, name);)
 		unsetenv(variable_of(name));
-	json_each_in(pool, slots) {
-		if (setenv(variable_of(pool->string), pool->valuestring, 1) < 0)
+	array_each(pool, slots) {
+		if (setenv(variable_of(pool->name), pool->slots, 1) < 0)
 			return errno;
-		text_append(all, sizeof(all), "%s%s", *all ? " " : "", pool->valuestring);
+		text_append(all, sizeof(all), "%s%s", *all ? " " : "", pool->slots);
 	}
 	return (*all ? setenv("LOKT_SLOT", all, 1) : unsetenv("LOKT_SLOT")) < 0 ? errno : 0;
 }

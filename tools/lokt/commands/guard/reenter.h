@@ -15,9 +15,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include <cjson/cJSON.h>
-
 #include "duty.h"
+
+struct job_slots;
 
 #define MARKER_TEXT 64
 
@@ -41,7 +41,7 @@ enum reentry {
  * On success it fills in duty::hold, without a descriptor, and sets `slots` as in job_slots.h. For a lease it also sets
  * the owner label and the TTL in duty::renewer, and the name if the lease has a named slot. It opens a memfd (see
  * marker_name()), which makes an outer guard keep the lock. */
-enum reentry reenter_find(struct duty *duty, cJSON *slots, bool lease);
+enum reentry reenter_find(struct duty *duty, struct job_slots *slots, bool lease);
 
 /* Returns true if reenter_find() would find an ancestor's hold. It changes nothing, and does not wait. */
 bool reenter_is_possible(const struct duty *duty);

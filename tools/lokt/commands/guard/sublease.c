@@ -5,12 +5,12 @@
 #include <string.h>
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/output.h"
 #include "client/cluster.h"
 #include "client/lease.h"
 #include "client/mount/name.h"
 #include "client/mount/request.h"
+#include "client/view/view.h"
 #include "reenter.h"
 
 /* Looks for the lease in the lock's status, and updates `lease` if its TTL has changed. Returns 0, EIO if the status
@@ -18,22 +18,22 @@
 static int term_read(const struct renewer *renewer, struct renewed_lease *lease)
 {
 	const int64_t asked_ms = boot_ms();
-	cJSON *status = mount_status(renewer->mount, renewer->name);
-	const cJSON *holder;
+	struct lock_view *status = lock_status(renewer->mount, renewer->name);
+	const struct party *holder = &nobody;
 
 	if (!status)
 		return EIO;
-	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(status, "holders"))
-		if (json_int(holder, "token", 0) == (int64_t)renewer->token)
-			break;
-	const int64_t ttl_ms = json_int(holder, "ttl_ms", 0);
+	view_each(each, status, holders)
+		if (each->token == (int64_t)renewer->token)
+			holder = each;
+	const int64_t ttl_ms = holder->ttl_ms;
 
-	if (ttl_ms && ttl_ms != lease->ttl_ms) {
-		lease->sent_ms = asked_ms + json_int(holder, "remaining_ms", 0) - ttl_ms;
+	if (ttl_ms > 0 && ttl_ms != lease->ttl_ms) {
+		lease->sent_ms = asked_ms + holder->left_ms - ttl_ms;
 		lease->ttl_ms = ttl_ms;
 	}
-	cJSON_Delete(status);
-	return ttl_ms ? 0 : ESTALE;
+	view_free(status);
+	return ttl_ms > 0 ? 0 : ESTALE;
 }
 
 /* Returns true if the lease still has the renewer's token and this TTL. It asks through the ioctl, because jobs that poll one
@@ -41,11 +41,12 @@ static int term_read(const struct renewer *renewer, struct renewed_lease *lease)
 static bool is_unchanged(const struct renewer *renewer, int64_t ttl_ms)
 {
 	struct lease lease;
-	uint64_t token, shown_ms;
 
-	return lease_call_show(&lease, renewer->mount, renewer->name, renewer->label) == 0 &&
-		json_u64(lease.line, "token", &token) && token == renewer->token &&
-		json_u64(lease.line, "ttl_ms", &shown_ms) && (int64_t)shown_ms == ttl_ms;
+	if (lease_call_show(&lease, renewer->mount, renewer->name, renewer->label) != 0)
+		return false;
+	const struct grant_terms terms = grant_terms_parse(lease.line);
+
+	return terms.token == renewer->token && terms.ttl_ms == ttl_ms;
 }
 
 /* If the lease seems to be gone, this syncs with etcd and looks again, because a host that has just started may not
@@ -64,11 +65,7 @@ int sublease_look(const struct renewer *renewer, struct renewed_lease *lease)
 /* Returns 0 if `lease` has the renewer's token, or ENOENT if a newer lease with the same label has replaced it. */
 static int token_check(const struct renewer *renewer, const struct lease *lease)
 {
-	cJSON *line = json_parse(lease->line);
-	const uint64_t token = (uint64_t)json_int(line, "token", 0);
-
-	cJSON_Delete(line);
-	return token == renewer->token ? 0 : ENOENT;
+	return grant_terms_parse(lease->line).token == renewer->token ? 0 : ENOENT;
 }
 
 static int file_renew(const struct renewer *renewer)
@@ -112,7 +109,7 @@ static int host_catch_up(const struct mount *mount, const struct request *reques
 	return cluster_catch_up(mount, request->names);
 }
 
-int sublease_take(struct duty *duty, cJSON *slots)
+int sublease_take(struct duty *duty, struct job_slots *slots)
 {
 	struct renewer *renewer = &duty->renewer;
 	const char *names = duty->request->names;

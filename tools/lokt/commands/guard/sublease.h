@@ -11,13 +11,15 @@
 
 #include "duty.h"
 
+struct job_slots;
+
 /* The longest time between two checks that the lease of --under-lease still exists. */
 #define SUBLEASE_LOOK_MS 100
 
 /* Finds the lease for --under-lease, renews it once, and starts the process that keeps renewing it. It then sets
  * duty::reentered, and adds the job's slots to `slots`. Returns 0 on success or if there is no such lease. On
  * failure it returns an errno, or -1 after a message. */
-int sublease_take(struct duty *duty, cJSON *slots);
+int sublease_take(struct duty *duty, struct job_slots *slots);
 
 /* Checks in the lock's status that the lease still exists, and stores its TTL in `lease` if that has changed. Returns 0,
  * ESTALE if the lease has certainly ended, or another errno. */

@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/output.h"
 #include "child.h"
 #include "client/mount/caller.h"
@@ -21,6 +20,7 @@
 #include "client/records.h"
 #include "client/mount/request.h"
 #include "client/mount/timed_call.h"
+#include "client/view/view.h"
 #include "core/base/spec.h"
 #include "duty.h"
 #include "last_lines.h"
@@ -119,13 +119,13 @@ static void file_read(struct saved_stderr *saved, const struct failure *failure)
  * lines of the job's failure. */
 static bool is_watched(const struct duty *duty, const char *name, int64_t uid)
 {
-	cJSON *records = records_read(duty->mount, name);
-	const cJSON *record = records_find(records, name, uid);
-	const bool watched = json_object(record, "watch") &&
+	struct records *records = records_read(duty->mount, name);
+	const struct record *record = records_find(records, name, uid);
+	const bool watched = record->watched &&
 		(duty->request->overdue_ms || duty->request->every_ms ||
 			record_counts_every_hold(duty->mount, record));
 
-	cJSON_Delete(records);
+	view_free(records);
 	return watched;
 }
 

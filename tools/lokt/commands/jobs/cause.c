@@ -6,10 +6,9 @@
 #include <time.h>
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "clauses.h"
-#include "client/proc/holder.h"
 #include "client/records.h"
+#include "client/view/view.h"
 
 /* Up to this age, a weekday is enough to identify a day. */
 #define WEEKDAY_MS (6LL * 24 * 3600 * 1000)
@@ -29,12 +28,12 @@ static const char *moment_text(int64_t ms, int64_t now_ms)
 
 bool moment_is_ahead(const struct job_row *row, int64_t ms)
 {
-	return row->watch && ms - row->now_ms > json_int(row->watch, "overdue_ms", 0);
+	return row->record->watched && ms - row->now_ms > row->record->watch.overdue_ms;
 }
 
 static const char *clock_text(const struct job_row *row)
 {
-	const int64_t start_ms = MAX(row->success_ms, record_time_ms(row->watch, "changed_ts"));
+	const int64_t start_ms = MAX(row->success_ms, row->record->watch.changed_ms);
 
 	return str_if(moment_is_ahead(row, start_ms), "check the clock: %s is %s ahead",
 		start_ms == row->success_ms ? "last success" : "its watch",
@@ -45,21 +44,19 @@ static const char *clock_text(const struct job_row *row)
  * during that lease, because an operator has probably taken the lease to keep the job out. */
 static bool holder_is_run(const struct job_row *row, const struct party *holder)
 {
-	return !holder->lease || holder_has_grace(holder->json) ||
-		record_time_ms(row->watch, "refused_ts") <
-		record_time_ms(holder->json, "acquired_ts");
+	return holder->state != PARTY_LEASE ||
+		row->record->watch.refused_ms < stamp_ms(holder->acquired_ts);
 }
 
 static const char *running_text(const struct job_row *row)
 {
-	const struct party holder = own_party(row, "holders");
-	const bool failed = json_int(row->last, "token", -1) == holder.token;
+	const struct party *holder = own_party(row, row->lock->holders);
 
 	if (row->lost)
 		return reboot_clause(row);
-	return str_if(holder.json && holder_is_run(row, &holder), "%s after %s",
-		failed ? "failed, but still holds it" : "still running",
-		duration_coarse(holder.age_ms));
+	return str_if(holder && holder_is_run(row, holder), "%s after %s",
+		row->last->token == holder->token ? "failed, but still holds it" : "still running",
+		duration_coarse(holder->age_ms));
 }
 
 static const char *frozen_text(const struct job_row *row)
@@ -69,29 +66,30 @@ static const char *frozen_text(const struct job_row *row)
 
 static const char *waiting_text(const struct job_row *row)
 {
-	const struct party waiter = own_party(row, "waiters");
+	const struct party *waiter = own_party(row, row->lock->waiters);
 
-	if (!waiter.json)
+	if (!waiter)
 		return "";
 	return clauses(
-		str("waits for %s", duration_coarse(waiter.waited_ms)), holders_clause(row, true));
+		str("waits for %s", duration_coarse(waiter->waited_ms)), holders_clause(row, true));
 }
 
 static bool still_starts(const struct job_row *row)
 {
-	return row->last && row->now_ms - row->ended_ms <= json_int(row->watch, "overdue_ms", 0);
+	return row->last->result != LAST_NONE &&
+		row->now_ms - row->ended_ms <= row->record->watch.overdue_ms;
 }
 
 static const char *untold_text(const struct job_row *row)
 {
-	const bool untold = still_starts(row) && json_is(row->last, "result", "untold");
+	const bool untold = still_starts(row) && row->last->result == LAST_UNTOLD;
 
 	return untold ? "its last run ended without an exit code" : "";
 }
 
 static const char *failing_text(const struct job_row *row)
 {
-	if (!still_starts(row) || json_int(row->record, "failures", 0) == 0)
+	if (!still_starts(row) || row->record->failures == 0)
 		return "";
 	return clauses(failures_clause(row), ending_clause(row));
 }
@@ -100,21 +98,20 @@ static const char *failing_text(const struct job_row *row)
  * say whether the job still tries to run. */
 static const char *cooling_text(const struct job_row *row)
 {
-	const char *left = left_text(json_int(row->lock.cooldown, "remaining_ms", 0));
-
-	if (!row->lock.cooldown)
+	if (!row->lock->cooldown)
 		return "";
-	return clauses(str("in a cooldown for %s more", left), ending_clause(row));
+	return clauses(str("in a cooldown for %s more", left_text(row->lock->cooldown->left_ms)),
+		ending_clause(row));
 }
 
 static const char *silence_text(const struct job_row *row)
 {
-	const int64_t began_ms = row->ended_ms - json_int(row->last, "held_ms", 0);
+	const int64_t began_ms = row->ended_ms - row->last->held_ms;
 
-	if (row->last)
+	if (row->last->result != LAST_NONE)
 		return clauses(str("not started since %s", moment_text(began_ms, row->now_ms)),
 			ending_clause(row));
-	if (row->success_ms || json_int(row->record, "failures", 0) > 0)
+	if (row->success_ms || row->record->failures > 0)
 		return "not started since its import";
 	return "never started";
 }

@@ -5,10 +5,9 @@
 #include <string.h>
 
 #include "base/duration.h"
-#include "base/json.h"
-#include "client/proc/holder.h"
 #include "client/mount/label.h"
 #include "client/records.h"
+#include "client/view/view.h"
 #include "explain/event.h"
 #include "explain/named.h"
 
@@ -25,15 +24,12 @@ const char *left_text(int64_t ms)
 	return str("%s", text);
 }
 
-struct party own_party(const struct job_row *row, const char *key)
+const struct party *own_party(const struct job_row *row, const struct party *first)
 {
-	json_each(item, row->lock.json, key) {
-		const struct party party = party_of(item);
-
-		if (job_row_owns(row, &party))
+	view_each_in(party, first)
+		if (job_row_owns(row, party))
 			return party;
-	}
-	return party_of(NULL);
+	return nullptr;
 }
 
 /* Returns the text that names the owner of a hold or a freeze, without the suffix that `guard --grace` adds to a
@@ -45,18 +41,18 @@ static const char *owner_text(const char *label, int64_t uid)
 
 const char *holders_clause(const struct job_row *row, bool obstacle)
 {
-	const struct lock_view *lock = &row->lock;
-	const struct party *holder = &lock->holder;
+	const struct lock_view *lock = row->lock;
+	const struct party *holder = lock->holder;
 
-	if (holder->json && named_is_pool(lock->json))
-		return str("%d of %d slots%s", named_count(lock->json).held,
-			named_count(lock->json).all, obstacle ? " in use" : "");
+	if (lock->holders && named_is_pool(lock))
+		return str("%d of %d slots%s", named_count(lock).held, named_count(lock).all,
+			obstacle ? " in use" : "");
 	if (holder->slots > 1)
 		return str("%" PRId64 " of %" PRId64 " slots%s", lock->used, holder->slots,
 			obstacle ? " in use" : "");
-	if (lock->holders > 1)
-		return str("%d share it", lock->holders);
-	return str_if(holder->json, "%s%s for %s%s", owner_text(holder->owner, holder->uid),
+	if (lock->nholders > 1)
+		return str("%d share it", lock->nholders);
+	return str_if(lock->holders, "%s%s for %s%s", owner_text(holder->by.owner, holder->by.uid),
 		obstacle ? " holds it" : "", duration_coarse(holder->age_ms),
 		str_opt(": ", holder->reason));
 }
@@ -64,50 +60,49 @@ const char *holders_clause(const struct job_row *row, bool obstacle)
 const char *reboot_clause(const struct job_row *row)
 {
 	return str_if(row->lost, "lock stays %s more; %s has rebooted",
-		duration_coarse(json_int(row->lost, "remaining_ms", 0)),
-		json_text(row->lost, "host"));
+		duration_coarse(row->lost->left_ms), row->lost->by.host_name);
 }
 
 const char *running_clause(const struct job_row *row)
 {
-	const struct party run = own_party(row, "holders");
+	const struct party *run = own_party(row, row->lock->holders);
 
-	if (!row->watch || !run.json || row->lock.holders > 1)
+	if (!row->record->watched || !run || row->lock->nholders > 1)
 		return "";
-	if (run.lease && !holder_has_grace(run.json))
+	if (run->state == PARTY_LEASE)
 		return "";
 	/* The run has ended, and only processes that it left behind still hold the lock. */
-	if (json_int(row->last, "token", -1) == run.token)
+	if (row->last->token == run->token)
 		return "";
-	return str("running %s%s", duration_coarse(run.age_ms), str_opt(": ", run.reason));
+	return str("running %s%s", duration_coarse(run->age_ms), str_opt(": ", run->reason));
 }
 
 const char *waiters_clause(const struct job_row *row)
 {
-	const int count = row->lock.waiters;
+	const int count = row->lock->nwaiters;
 
 	return str_if(count > 0, "%d %s", count, count == 1 ? "waits" : "wait");
 }
 
 const char *freeze_clause(const struct job_row *row, bool blame)
 {
-	const struct freeze_view *freeze = &row->lock.freeze;
+	const struct freeze_view *freeze = row->freeze;
 
-	return str_if(freeze->json, "frozen%s for %s more%s",
-		str_if(blame, " by %s", owner_text(freeze->owner, freeze->uid)),
+	return str_if(freeze, "frozen%s for %s more%s",
+		str_if(blame, " by %s", owner_text(freeze->by.owner, freeze->by.uid)),
 		left_text(freeze->left_ms),
 		str_opt(": ", *freeze->reason ? freeze->reason : freeze->label));
 }
 
 /* Returns a phrase that says how the run `last` lost its lock. It is for a run that failed without an exit code or a
  * signal. */
-static const char *loss_text(const cJSON *last)
+static const char *loss_text(const struct last_run *last)
 {
-	if (json_is(last, "reason", "gone"))
+	if (strcmp(last->reason, "gone") == 0)
 		return "its host was lost or cut off";
-	if (json_is(last, "reason", "reboot"))
+	if (strcmp(last->reason, "reboot") == 0)
 		return "ended by a reboot";
-	return json_is(last, "event", "force-break") ? "its hold was broken" : "its hold expired";
+	return strcmp(last->event, "force-break") == 0 ? "its hold was broken" : "its hold expired";
 }
 
 /* Returns what an exit code means to guard, the shell and timeout(1), or "". */
@@ -123,24 +118,24 @@ static const char *code_meaning(int64_t code)
 
 const char *ending_clause(const struct job_row *row)
 {
-	const cJSON *last = row->last;
-	const int64_t code = json_int(last, "exit", 0);
+	const struct last_run *last = row->last;
+	const int64_t code = last->ending.exit;
 
-	if (json_is(last, "result", "untold"))
+	if (last->result == LAST_UNTOLD)
 		return "ended without an exit code";
 	if (code > 0)
 		return str("exit %" PRId64 "%s", code, str_opt(", ", code_meaning(code)));
-	if (json_int(last, "signal", 0) > 0)
-		return str("killed by signal %" PRId64, json_int(last, "signal", 0));
-	return json_is(last, "result", "failed") ? loss_text(last) : "";
+	if (last->ending.signal > 0)
+		return str("killed by signal %" PRId64, last->ending.signal);
+	return last->result == LAST_FAILED ? loss_text(last) : "";
 }
 
 const char *failures_clause(const struct job_row *row)
 {
-	const int64_t failures = json_int(row->record, "failures", 0);
+	const int64_t failures = row->record->failures;
 	const char *since = since_text(row, row->ended_ms);
 
-	if (!json_is(row->last, "result", "failed"))
+	if (row->last->result != LAST_FAILED)
 		return "an earlier run failed";
 	if (failures > 1)
 		return str("failed %" PRId64 " times, last %s ago", failures, since);
@@ -149,7 +144,7 @@ const char *failures_clause(const struct job_row *row)
 
 const char *untold_clause(const struct job_row *row)
 {
-	if (json_is(row->last, "result", "untold"))
+	if (row->last->result == LAST_UNTOLD)
 		return str("ended without an exit code %s ago", since_text(row, row->ended_ms));
 	return "an earlier run ended without an exit code";
 }
@@ -168,29 +163,28 @@ static const char *refusal_phrase(const char *reason)
 
 bool refusal_lasts(const struct job_row *row)
 {
-	return refusal_of_terms(json_text(row->watch, "refusal"));
+	return refusal_of_terms(row->record->watch.refusal);
 }
 
 const char *overlap_clause(const struct job_row *row)
 {
-	const int64_t refused_ms = record_time_ms(row->watch, "refused_ts");
-	const cJSON *holder = row->lock.holder.json;
+	const int64_t refused_ms = row->record->watch.refused_ms;
+	const struct party *holder = row->lock->holders;
 
-	if (!holder || refused_ms <= row->ended_ms ||
-		refused_ms < record_time_ms(holder, "acquired_ts"))
+	if (!holder || refused_ms <= row->ended_ms || refused_ms < stamp_ms(holder->acquired_ts))
 		return "";
 	return str("a start was skipped %s ago", since_text(row, refused_ms));
 }
 
 const char *skip_clause(const struct job_row *row)
 {
-	const int64_t refused_ms = record_time_ms(row->watch, "refused_ts");
-	const cJSON *holder = row->lock.holder.json;
+	const int64_t refused_ms = row->record->watch.refused_ms;
+	const struct party *holder = row->lock->holders;
 
 	if (refused_ms <= row->ended_ms)
 		return "";
-	if (holder && !refusal_lasts(row) && record_time_ms(holder, "acquired_ts") <= refused_ms)
+	if (holder && !refusal_lasts(row) && stamp_ms(holder->acquired_ts) <= refused_ms)
 		return clauses("skipped", holders_clause(row, true));
 	return str("skipped %s ago: %s", since_text(row, refused_ms),
-		refusal_phrase(json_text(row->watch, "refusal")));
+		refusal_phrase(row->record->watch.refusal));
 }

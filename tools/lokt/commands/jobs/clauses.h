@@ -4,6 +4,7 @@
 #define TOOLS_JOBS_CLAUSES_H
 
 #include "base/str.h"
+#include "client/view/view.h"
 #include "rows.h"
 
 /* Joins the strings that are not empty, with "; " between them. */
@@ -15,9 +16,9 @@ const char *since_text(const struct job_row *row, int64_t ms);
 /* Formats a remaining time as `lokt status` and `lokt top` do, such as "1h59m". */
 const char *left_text(int64_t ms);
 
-/* Returns the job's own entry among the "holders" or the "waiters" of its lock, as `key` selects. That is the first entry
+/* Returns the job's own entry in the list of its lock's holders or waiters, or NULL. That is the first entry
  * for which job_row_owns() is true. */
-struct party own_party(const struct job_row *row, const char *key);
+const struct party *own_party(const struct job_row *row, const struct party *first);
 
 /* Returns a phrase such as "running 2m" if the job is watched, is running, and is its lock's only holder. Otherwise
  * "". */

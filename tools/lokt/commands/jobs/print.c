@@ -133,17 +133,19 @@ static bool row_write(cJSON *array, const struct job_row *row)
 
 	moment_stamp(success, row->success_ms);
 	return cJSON_AddItemToArray(array, item) && text_add(item, "name", row->name) &&
-		member_copy(item, row->record, "uid") &&
+		member_copy(item, row->record->json, "uid") &&
 		cJSON_AddBoolToObject(item, "trouble", row->trouble) &&
 		text_add(item, "state", health_word(row->health)) &&
 		text_add(item, "cause", words.cause) && text_add(item, "detail", words.now) &&
-		text_add(item, "runs", row->runs) && member_copy(item, row->record, "failures") &&
+		text_add(item, "runs", row->runs) &&
+		member_copy(item, row->record->json, "failures") &&
 		text_add(item, "last_success_ts", row->success_ms ? success : NULL) &&
-		member_copy(item, row->record, "last") && member_copy(item, row->record, "watch") &&
-		cJSON_AddNumberToObject(item, "holders", row->lock.holders) &&
-		cJSON_AddNumberToObject(item, "waiters", row->lock.waiters) &&
+		member_copy(item, row->record->json, "last") &&
+		member_copy(item, row->record->json, "watch") &&
+		cJSON_AddNumberToObject(item, "holders", row->lock->nholders) &&
+		cJSON_AddNumberToObject(item, "waiters", row->lock->nwaiters) &&
 		cJSON_AddBoolToObject(item, "declared", row->declared != NULL) &&
-		cJSON_AddBoolToObject(item, "frozen", row->lock.freeze.json != NULL);
+		cJSON_AddBoolToObject(item, "frozen", row->freeze != NULL);
 }
 
 bool job_rows_add_json(cJSON *object, const char *key, const struct job_rows *rows)
@@ -159,11 +161,15 @@ bool job_rows_add_json(cJSON *object, const char *key, const struct job_rows *ro
 bool job_rows_print_json(const struct job_rows *rows, const struct sample *sample, size_t more)
 {
 	cJSON *all = cJSON_CreateObject();
-	bool whole = member_copy(all, sample->records, "now") &&
+	bool whole = member_copy(all, sample->records->json, "now") &&
 		cJSON_AddBoolToObject(all, "current", sample->current) &&
 		cJSON_AddNumberToObject(all, "more", (double)more) &&
-		job_rows_add_json(all, "jobs", rows) &&
-		cJSON_AddItemReferenceToObject(all, "freezes", rows->freezes);
+		job_rows_add_json(all, "jobs", rows);
+	cJSON *freezes = cJSON_AddArrayToObject(all, "freezes");
+
+	whole = whole && freezes;
+	for (size_t i = 0; whole && i < rows->nwide; i++)
+		whole = cJSON_AddItemReferenceToArray(freezes, rows->wide[i]->json);
 	char *text = whole ? json_format(all) : NULL;
 
 	whole = text != NULL;

@@ -9,7 +9,7 @@
 bool job_rows_print(const struct job_rows *rows);
 
 /* Adds the rows to the JSON object `object`, as an array named `key`. Returns false if memory runs out. */
-bool job_rows_add_json(cJSON *object, const char *key, const struct job_rows *rows);
+bool job_rows_add_json(struct cJSON *object, const char *key, const struct job_rows *rows);
 
 /* Prints the board as one JSON object. `more` is the number of rows that were left out, which --all would show. Returns
  * false if memory runs out. */

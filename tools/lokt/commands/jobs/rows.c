@@ -6,67 +6,57 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/json.h"
 #include "base/spelling.h"
 #include "client/freeze.h"
 #include "client/records.h"
+#include "client/view/view.h"
 #include "core/base/spec.h"
 
 #define CURRENT_MS (24LL * 3600 * 1000)
 
-static int64_t record_end_ms(const cJSON *record)
+static enum health health_of(const struct record *record)
 {
-	return record_time_ms(json_object(record, "last"), "ended_ts");
-}
-
-static enum health health_of(const cJSON *record)
-{
-	const cJSON *watch = json_object(record, "watch"), *last = json_object(record, "last");
-
-	if (!record)
-		return HEALTH_NONE;
-	if (json_true(watch, "overdue") && !json_true(watch, "excused"))
+	if (record->watch.overdue && !record->watch.excused)
 		return HEALTH_OVERDUE;
-	if (json_int(record, "failures", 0) > 0)
+	if (record->failures > 0)
 		return HEALTH_FAILED;
-	if (watch && json_true(record, "untold"))
+	if (record->watched && record->untold)
 		return HEALTH_UNTOLD;
-	if (json_true(watch, "excused"))
+	if (record->watch.excused)
 		return HEALTH_EXCUSED;
-	if (!last)
-		return watch ? HEALTH_NEW : HEALTH_NONE;
-	return json_is(last, "result", "ok") ? HEALTH_OK : HEALTH_UNTOLD;
+	if (record->last.result == LAST_NONE)
+		return record->watched ? HEALTH_NEW : HEALTH_NONE;
+	return record->last.result == LAST_OK ? HEALTH_OK : HEALTH_UNTOLD;
 }
 
-/* Returns the row for a job's record. `record` is NULL for a lock name that has none. */
-static struct job_row row_of(const char *name, const cJSON *record)
+/* Returns the row for a job's record. `record` is `no_record` for a lock name that has none. */
+static struct job_row row_of(const char *name, const struct record *record)
 {
 	return (struct job_row){.name = name,
 		.record = record,
-		.watch = json_object(record, "watch"),
-		.last = json_object(record, "last"),
-		.lock = lock_of(NULL),
-		.acked = json_object(json_object(record, "watch"), "acked"),
-		.runs = json_text(record, "runs"),
-		.success_ms = record_time_ms(record, "last_success_ts"),
-		.ended_ms = record_end_ms(record),
+		.last = &record->last,
+		.lock = &no_lock,
+		.acked = record->watch.acked,
+		.runs = record->runs,
+		.success_ms = record->success_ms,
+		.ended_ms = record->last.ended_ms,
 		.health = health_of(record),
-		.trouble = json_true(record, "trouble")};
+		.trouble = record->trouble};
 }
 
 /* Returns a single row for the unwatched records of one name, from `first` up to `end`. The runs of different users
  * cannot be put in order, so with several records job_row::runs has only the latest run. */
-static struct job_row row_merge(const cJSON *first, const cJSON *end)
+static struct job_row row_merge(const struct record *first, const struct record *end)
 {
-	const cJSON *latest = first;
+	const struct record *latest = first;
 	int64_t success_ms = 0;
 
-	for (const cJSON *record = first; record != end; record = record->next) {
-		if (record_end_ms(record) > record_end_ms(latest))
+	for (const struct record *record = first; record != end; record = record->next) {
+		if (record->last.ended_ms > latest->last.ended_ms)
 			latest = record;
-		success_ms = MAX(success_ms, record_time_ms(record, "last_success_ts"));
+		success_ms = MAX(success_ms, record->success_ms);
 	}
-	struct job_row row = row_of(json_text(first, "name"), latest);
+	struct job_row row = row_of(first->name, latest);
 
 	row.success_ms = success_ms;
 	if (first->next != end && *row.runs)
@@ -83,24 +73,23 @@ static int row_rank(const struct job_row *row)
 
 /* Adds the rows for the lock name of the record `first`: one for each watch, or a single row if there is no watch. The
  * records of a name are adjacent. Returns the first record of the next name. */
-static const cJSON *name_add(struct job_rows *rows, const cJSON *first)
+static const struct record *name_add(struct job_rows *rows, const struct record *first)
 {
-	const char *name = json_text(first, "name");
+	const char *name = first->name;
 	const size_t before = rows->count;
-	const cJSON *end = first;
+	const struct record *end = first;
 
 	do {
 		const struct job_row row = row_of(name, end);
 
-		if (row.watch)
+		if (row.record->watched)
 			rows->all[rows->count++] = row;
 		end = end->next;
-	} while (json_is(end, "name", name));
+	} while (end && strcmp(end->name, name) == 0);
 	if (rows->count == before)
 		rows->all[rows->count++] = row_merge(first, end);
 	for (size_t i = before; i < rows->count; i++)
-		rows->all[i].ambiguous =
-			first->next != end && !json_true(rows->all[i].record, "declared");
+		rows->all[i].ambiguous = first->next != end && !rows->all[i].record->declared;
 	return end;
 }
 
@@ -112,13 +101,13 @@ static int name_compare(const void *left, const void *right)
 }
 
 /* Adds a row for each declared name that has no record, and sorts all rows by name. A declared prefix gets no row. */
-static void declarations_add(struct job_rows *rows, const cJSON *records)
+static void declarations_add(struct job_rows *rows, const struct records *records)
 {
 	const size_t sorted = rows->count;
 
 	qsort(rows->all, sorted, sizeof(*rows->all), name_compare);
-	json_each(declared, records, "declared") {
-		const struct job_row row = row_of(json_text(declared, "name"), NULL);
+	view_each(declared, records, declared) {
+		const struct job_row row = row_of(declared->name, &no_record);
 
 		if (!pattern_is_prefix(row.name) &&
 			!bsearch(&row, rows->all, sorted, sizeof(row), name_compare))
@@ -129,21 +118,19 @@ static void declarations_add(struct job_rows *rows, const cJSON *records)
 
 bool job_row_owns(const struct job_row *row, const struct party *party)
 {
-	if (names_have(json_text(party->json, "no_run_of"), row->name))
+	if (names_have(party->no_run_of, row->name))
 		return false;
-	return !row->watch || json_true(row->record, "declared") ||
-		party->uid == json_int(row->record, "uid", 0);
+	return !row->record->watched || row->record->declared || party->by.uid == row->record->uid;
 }
 
 /* Stores the status of the row's lock. A lost run is a failure, although the job's record has it only once the lock
  * is free. */
-static void row_lock_set(struct job_row *row, const cJSON *lock)
+static void row_lock_set(struct job_row *row, const struct lock_view *lock)
 {
-	row->lock = lock_of(lock);
-	json_each(holder, lock, "holders") {
-		const struct party party = party_of(holder);
-
-		if (party.run_lost && job_row_owns(row, &party))
+	row->lock = lock;
+	row->freeze = lock->freeze;
+	view_each(holder, lock, holders) {
+		if (holder->state == PARTY_LOST_RUN && job_row_owns(row, holder))
 			row->lost = holder;
 	}
 	if (row->lost && row->health != HEALTH_OVERDUE)
@@ -152,9 +139,9 @@ static void row_lock_set(struct job_row *row, const cJSON *lock)
 
 /* Stores the status `lock` in each row with that lock's name, or adds a row if there is none. Only the first `sorted`
  * rows are searched; they must be sorted by name. */
-static void lock_add(struct job_rows *rows, size_t sorted, const cJSON *lock)
+static void lock_add(struct job_rows *rows, size_t sorted, const struct lock_view *lock)
 {
-	const struct job_row key = row_of(json_text(lock, "name"), NULL);
+	const struct job_row key = row_of(lock->name, &no_record);
 	struct job_row *row = bsearch(&key, rows->all, sorted, sizeof(key), name_compare);
 
 	if (!row) {
@@ -171,33 +158,33 @@ static void lock_add(struct job_rows *rows, size_t sorted, const cJSON *lock)
 static int row_compare(const void *left, const void *right)
 {
 	const struct job_row *a = left, *b = right;
-	const int64_t a_uid = json_int(a->record, "uid", 0), b_uid = json_int(b->record, "uid", 0);
+	const int64_t a_uid = a->record->uid, b_uid = b->record->uid;
 
 	if (row_rank(a) != row_rank(b))
 		return row_rank(a) - row_rank(b);
 	return name_compare(a, b) ? name_compare(a, b) : (a_uid > b_uid) - (a_uid < b_uid);
 }
 
-bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *status)
+bool job_rows_make(struct job_rows *rows, const struct records *records,
+	const struct lock_view *locks, const struct freeze_view *freezes)
 {
-	const size_t most = (size_t)json_count(records, "jobs") +
-		(size_t)json_count(records, "declared") + (size_t)json_count(status, "locks") + 1;
-	const cJSON *record = cJSON_GetArrayItem(cJSON_GetObjectItem(records, "jobs"), 0);
+	const size_t most = (size_t)view_count(records->jobs) +
+		(size_t)view_count(records->declared) + (size_t)view_count(locks) + 1;
 
 	*rows = (struct job_rows){.all = calloc(most, sizeof(*rows->all)),
-		.policy = {.records = records, .status = status}};
-	if (!rows->all)
+		.wide = calloc((size_t)view_count(freezes) + 1, sizeof(*rows->wide)),
+		.policy = policy_make(records, freezes),
+		.now_ms = records->now_ms};
+	if (!rows->all || !rows->wide)
 		return false;
-	while (record)
+	for (const struct record *record = records->jobs; record;)
 		record = name_add(rows, record);
 	declarations_add(rows, records);
 	const size_t sorted = rows->count;
 
-	json_each(lock, status, "locks")
-		if (!spelling_is_path(json_text(lock, "name")))
+	view_each_in(lock, locks)
+		if (!spelling_is_path(lock->name))
 			lock_add(rows, sorted, lock);
-	if (*json_text(status, "name"))
-		lock_add(rows, sorted, status);
 	assert(rows->count <= most);
 	return true;
 }
@@ -205,19 +192,18 @@ bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *sta
 void job_rows_select(struct job_rows *rows,
 	bool (*wanted)(const struct job_row *row, const void *context), const void *context)
 {
-	const int64_t now_ms = record_time_ms(rows->policy.records, "now");
 	size_t kept = 0;
 
 	for (size_t i = 0; i < rows->count; i++)
 		if (wanted(&rows->all[i], context))
 			rows->all[kept++] = rows->all[i];
 	rows->count = kept;
-	policy_index(&rows->policy);
+
 	for (struct job_row *row = rows->all; row < rows->all + rows->count; row++) {
 		row->declared = policy_declared(&rows->policy, row->name);
-		if (!row->lock.json)
-			row->lock.freeze = freeze_of(policy_freeze(&rows->policy, row->name));
-		row->now_ms = now_ms;
+		if (row->lock == &no_lock)
+			row->freeze = policy_freeze(&rows->policy, row->name);
+		row->now_ms = rows->now_ms;
 	}
 	qsort(rows->all, rows->count, sizeof(*rows->all), row_compare);
 }
@@ -226,21 +212,21 @@ void job_rows_finish(struct job_rows *rows)
 {
 	free(rows->all);
 	policy_finish(&rows->policy);
-	cJSON_Delete(rows->freezes);
+	free(rows->wide);
 	*rows = (struct job_rows){0};
 }
 
 bool job_row_is_current(const struct job_row *row)
 {
-	const bool frozen = freezes_have(row->lock.json, row->name);
-	const bool used = row->lock.holders + row->lock.waiters > 0;
+	const bool frozen = freezes_have(row->lock, row->name);
+	const bool used = row->lock->nholders + row->lock->nwaiters > 0;
 
-	return row->watch || json_true(row->record, "wants_watch") || used || frozen ||
-		json_is(row->declared, "name", row->name) ||
+	return row->record->watched || row->record->wants_watch || used || frozen ||
+		(row->declared && strcmp(row->declared->name, row->name) == 0) ||
 		row->now_ms - row->ended_ms <= CURRENT_MS;
 }
 
 bool job_row_ran_since(const struct job_row *row, int64_t since_ms)
 {
-	return row->record && row->ended_ms >= since_ms;
+	return row->record != &no_record && row->ended_ms >= since_ms;
 }

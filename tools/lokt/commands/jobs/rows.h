@@ -10,10 +10,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <cjson/cJSON.h>
-
 #include "client/policy.h"
-#include "client/view.h"
+#include "client/view/view.h"
 
 enum health {
 	/* The job is watched, and has not succeeded for too long; it may have failed too. */
@@ -29,22 +27,19 @@ enum health {
 };
 
 /* A row of the board of `lokt jobs`. A lock name has one row for each watch on it, or a single row if it has no watch.
- * The pointers refer to the parsed jobs.json and status.json. */
+ * The pointers refer to the decoded jobs.json and status.json. */
 struct job_row {
 	const char *name;
-	/* The job's record in jobs.json, or NULL. If the name is not watched and several users have run it, this is the
+	/* The job's record, or `no_record`. If the name is not watched and several users have run it, this is the
 	 * record of the user who ran it last. */
-	const cJSON *record;
-	const cJSON *declared; /* the declaration that governs the name; NULL: none */
-	/* The object "watch" in the job's record; NULL if the job is not watched. */
-	const cJSON *watch;
-	const cJSON *last; /* the job's last run, from its record; NULL: none */
-	/* The status of the job's lock. If the lock is not in use, only its member `freeze` is filled in. */
-	struct lock_view lock;
-	/* The holder that is a run of this job with --grace, and whose host has rebooted since; NULL: none. */
-	const cJSON *lost;
-	/* Who acknowledged the job's trouble with --ack, and when; NULL if no acknowledgement is in force. */
-	const cJSON *acked;
+	const struct record *record;
+	const struct last_run *last;        /* that of `record` */
+	const struct declaration *declared; /* the declaration that governs the name; NULL: none */
+	const struct lock_view *lock;       /* the status of the job's lock, or `no_lock` */
+	/* The freeze that ends last among those on the lock, even if that is not in use; NULL: none. */
+	const struct freeze_view *freeze;
+	const struct party *lost; /* the holder that is a lost run of this job; NULL: none */
+	bool acked;               /* somebody has acknowledged the job's trouble with --ack */
 	/* A letter for each recent run, oldest first: s succeeded, f failed, u had no exit code. */
 	const char *runs;
 	/* When the last successful run ended, in ms since 1970; 0 if none has. */
@@ -62,13 +57,16 @@ struct job_rows {
 	struct job_row *all;
 	size_t count;
 	struct policy policy;
-	/* The freezes on a prefix or on @all, which the board lists apart from its rows. A JSON array, or NULL; owned. */
-	cJSON *freezes;
+	/* The freezes on a prefix or on @all, which the board lists apart from its rows. */
+	const struct freeze_view **wide;
+	size_t nwide;
+	int64_t now_ms; /* the time of the records, in ms since 1970 */
 };
 
-/* Builds the board's rows from `records`, the parsed jobs.json, and `status`, the status of the mount or of one lock.
- * Both must outlive the rows. Returns false if memory runs out. Call job_rows_finish() in either case. */
-bool job_rows_make(struct job_rows *rows, const cJSON *records, const cJSON *status);
+/* Builds the board's rows from the job records, and from the lists of locks and freezes in the status of the mount or of
+ * one lock. All must outlive the rows. Returns false if memory runs out. Call job_rows_finish() in either case. */
+bool job_rows_make(struct job_rows *rows, const struct records *records,
+	const struct lock_view *locks, const struct freeze_view *freezes);
 
 /* Drops the rows for which wanted() returns false, and sorts the rest. It also fills in each row's declaration, freeze
  * and current time. Call it once, before the rows are shown. */

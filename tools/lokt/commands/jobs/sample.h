@@ -6,13 +6,14 @@
 #include <limits.h>
 #include <stdbool.h>
 
-#include <cjson/cJSON.h>
+#include "client/view/view.h"
 
 #define SAMPLE_SAID 2048
 
 struct sample {
-	cJSON *status, *records; /* status.json and jobs.json; owned */
-	char point[PATH_MAX];    /* the mount point */
+	struct mount_view *status; /* status.json; owned */
+	struct records *records;   /* jobs.json; owned */
+	char point[PATH_MAX];      /* the mount point */
 	/* True if the status and the records are up to date. False if this host is cut off from its cluster, and shows
 	 * the last state that it knew. */
 	bool current;

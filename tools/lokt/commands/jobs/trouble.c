@@ -2,13 +2,13 @@
 #include "trouble.h"
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/prose.h"
 #include "base/str.h"
 #include "base/user.h"
 #include "cause.h"
 #include "client/mount/caller.h"
 #include "client/records.h"
+#include "client/view/view.h"
 #include "core/base/word.h"
 #include "explain/why/advice.h"
 #include "explain/why/reasons.h"
@@ -26,28 +26,30 @@ static bool row_is_wanted(const struct job_row *row, const void *context)
 	return row->trouble && search->passes(row->name, search->filter);
 }
 
-static bool records_have_trouble(const cJSON *records)
+static bool records_have_trouble(const struct records *records)
 {
-	json_each(record, records, "jobs")
-		if (json_true(record, "trouble"))
+	view_each(record, records, jobs)
+		if (record->trouble)
 			return true;
 	return false;
 }
 
-void trouble_find(struct trouble *trouble, const cJSON *status,
-	bool (*passes)(const char *name, const char *filter), const char *filter)
+void trouble_find(struct trouble *trouble, const struct lock_view *locks,
+	const struct freeze_view *freezes, bool (*passes)(const char *name, const char *filter),
+	const char *filter)
 {
 	struct job_rows *rows = &trouble->rows;
 
 	job_rows_finish(rows);
-	if (records_have_trouble(trouble->records) && job_rows_make(rows, trouble->records, status))
+	if (records_have_trouble(trouble->records) &&
+		job_rows_make(rows, trouble->records, locks, freezes))
 		job_rows_select(rows, row_is_wanted, &(struct search){passes, filter});
 }
 
 void trouble_finish(struct trouble *trouble)
 {
 	job_rows_finish(&trouble->rows);
-	cJSON_Delete(trouble->records);
+	view_free(trouble->records);
 	trouble->records = NULL;
 }
 
@@ -62,7 +64,7 @@ void trouble_print(const struct trouble *trouble)
 				job_words_of(row).last_ok);
 		prose("%s\n", job_trouble_text(row));
 		prose_item("  watch   ", "expects a success every %s%s\n",
-			duration_text(json_int(row->watch, "overdue_ms", 0)), str_opt("; ", last));
+			duration_text(row->record->watch.overdue_ms), str_opt("; ", last));
 	}
 }
 
@@ -70,7 +72,7 @@ static const char *user_text(const struct job_row *row)
 {
 	char user[USER_TEXT];
 
-	user_spell(user, json_int(row->record, "uid", -1));
+	user_spell(user, row->record->uid);
 	return str("%s", user);
 }
 
@@ -79,10 +81,10 @@ static const char *user_text(const struct job_row *row)
 static void forget_advise(
 	const struct job_row *row, struct advice *advice, const struct reasons *reasons)
 {
-	const bool own = caller_is_user(&reasons->caller, row->record);
+	const bool own = row->record->uid == reasons->caller.uid;
 	const bool alone = reasons->role >= ROLE_OWNER ? !row->ambiguous : own;
 
-	if (alone && !json_true(row->record, "declared") && row->health == HEALTH_OVERDUE &&
+	if (alone && !row->record->declared && row->health == HEALTH_OVERDUE &&
 		cause_find(row).kind == CAUSE_NOT_STARTED)
 		advice_add(advice,
 			str("ends the watch%s, if the job is retired",
@@ -102,7 +104,7 @@ static void ack_advise(
 	if (any && row->ambiguous)
 		advice_add(advice, does, "lokt jobs --ack %s --user %s", row->name,
 			word_quote(word, user_text(row)));
-	else if (any || caller_is_user(&reasons->caller, row->record))
+	else if (any || row->record->uid == reasons->caller.uid)
 		advice_add(advice, does, "lokt jobs --ack %s", row->name);
 }
 

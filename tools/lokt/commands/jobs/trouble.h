@@ -2,6 +2,7 @@
 #ifndef TOOLS_JOBS_TROUBLE_H
 #define TOOLS_JOBS_TROUBLE_H
 
+#include "client/view/view.h"
 #include "rows.h"
 
 struct advice;
@@ -11,15 +12,16 @@ struct reasons;
 /* The rows of the watched jobs that have failed or are overdue, and the job records that the rows refer to. Initialize it
  * with zeros. */
 struct trouble {
-	cJSON *records; /* the parsed jobs.json, or NULL if the daemon has no such file; owned */
+	struct records *records; /* jobs.json, or NULL if it could not be read; owned */
 	struct job_rows rows;
 };
 
-/* Fills trouble::rows with the failed or overdue jobs for which passes(name, filter) is true. `status` is the status of
- * the mount or of one lock. The rows point into `status` and trouble::records, so call this again after either is
- * replaced. If memory runs out, there are no rows. */
-void trouble_find(struct trouble *trouble, const cJSON *status,
-	bool (*passes)(const char *name, const char *filter), const char *filter);
+/* Fills trouble::rows with the failed or overdue jobs for which passes(name, filter) is true. The lists `locks` and
+ * `freezes` are from the status of the mount or of one lock. The rows point into them and trouble::records, so call this again
+ * after one is replaced. If memory runs out, there are no rows. */
+void trouble_find(struct trouble *trouble, const struct lock_view *locks,
+	const struct freeze_view *freezes, bool (*passes)(const char *name, const char *filter),
+	const char *filter);
 
 void trouble_finish(struct trouble *trouble);
 

@@ -7,7 +7,6 @@
 #include <sys/param.h>
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/output.h"
 #include "base/user.h"
 #include "cause.h"
@@ -22,9 +21,9 @@
  * terminal cuts off the rest. */
 static const char *failure_text(const struct job_row *row)
 {
-	const int64_t failures = json_int(row->record, "failures", 0);
+	const int64_t failures = row->record->failures;
 
-	if (!json_is(row->last, "result", "failed"))
+	if (row->last->result != LAST_FAILED)
 		return failures_clause(row);
 	return clauses(str("%s, %s ago", ending_clause(row), since_text(row, row->ended_ms)),
 		str_if(failures > 1, "failed %" PRId64 " times", failures));
@@ -36,8 +35,8 @@ static const char *ack_text(const struct job_row *row)
 
 	if (!row->acked)
 		return "";
-	user_spell(user, json_int(row->acked, "uid", -1));
-	return str("acked by %s %s ago", user, since_text(row, record_time_ms(row->acked, "ts")));
+	user_spell(user, row->record->watch.acked_uid);
+	return str("acked by %s %s ago", user, since_text(row, row->record->watch.acked_ms));
 }
 
 static const char *use_text(const struct job_row *row)
@@ -46,7 +45,8 @@ static const char *use_text(const struct job_row *row)
 	const char *holders = *running ? running : holders_clause(row, false);
 
 	if (row->lost)
-		holders = clauses(reboot_clause(row), str_if(row->lock.holders > 1, "%s", holders));
+		holders =
+			clauses(reboot_clause(row), str_if(row->lock->nholders > 1, "%s", holders));
 	if (refusal_lasts(row))
 		return clauses(skip_clause(row), holders);
 	return clauses(holders, overlap_clause(row));
@@ -57,19 +57,18 @@ static const char *now_text(const struct job_row *row)
 {
 	const char *past = "";
 
-	if (row->health == HEALTH_FAILED && json_int(row->record, "failures", 0) > 0)
-		past = clauses(failure_text(row), str_if(!row->watch, "not watched"));
-	else if (row->health == HEALTH_UNTOLD && row->watch && json_true(row->record, "untold"))
+	if (row->health == HEALTH_FAILED && row->record->failures > 0)
+		past = clauses(failure_text(row), str_if(!row->record->watched, "not watched"));
+	else if (row->health == HEALTH_UNTOLD && row->record->watched && row->record->untold)
 		past = untold_clause(row);
 	const char *text = clauses(ack_text(row), past,
-		str_if(json_true(row->record, "wants_watch"), "no room for its watch"),
-		use_text(row), waiters_clause(row), freeze_clause(row, false));
+		str_if(row->record->wants_watch, "no room for its watch"), use_text(row),
+		waiters_clause(row), freeze_clause(row, false));
 
 	if (*text)
 		return text;
-	if (row->watch)
-		return str("due in %s",
-			duration_rounded(record_time_ms(row->watch, "due_ts") - row->now_ms));
+	if (row->record->watched)
+		return str("due in %s", duration_rounded(row->record->watch.due_ms - row->now_ms));
 	return str_if(row->declared, "declared for %s", declared_takers(row->declared).text);
 }
 
@@ -78,7 +77,7 @@ static const char *lateness_text(const struct job_row *row)
 {
 	if (row->health != HEALTH_OVERDUE || cause_find(row).kind == CAUSE_CLOCK)
 		return "";
-	return since_text(row, record_time_ms(row->watch, "due_ts"));
+	return since_text(row, row->record->watch.due_ms);
 }
 
 static const char *state_text(const struct job_row *row)
@@ -98,9 +97,9 @@ static const char *title_text(const struct job_row *row)
 {
 	char user[USER_TEXT];
 
-	if (!row->watch || !row->ambiguous)
+	if (!row->record->watched || !row->ambiguous)
 		return row->name;
-	user_spell(user, json_int(row->record, "uid", -1));
+	user_spell(user, row->record->uid);
 	return str("%s (%s)", row->name, user);
 }
 
@@ -110,7 +109,7 @@ static const char *success_text(const struct job_row *row)
 		return str("in %s", duration_coarse(row->success_ms - row->now_ms));
 	if (row->success_ms)
 		return str("%s ago", since_text(row, row->success_ms));
-	return row->record ? "never" : "-";
+	return row->record != &no_record ? "never" : "-";
 }
 
 struct job_words job_words_of(const struct job_row *row)

@@ -9,7 +9,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/json.h"
 #include "base/output.h"
 #include "base/placeholders.h"
 #include "base/str.h"
@@ -19,6 +18,7 @@
 #include "client/setup/own_point.h"
 #include "client/setup/remount.h"
 #include "client/setup/setup.h"
+#include "client/view/view.h"
 #include "own_systemd.h"
 #include "service.h"
 #include "shown_options.h"
@@ -56,10 +56,10 @@ static pid_t server_find(const char *point, char state[PATH_MAX + 8])
 	bool ours = false;
 
 	strcpy(mount.root, point);
-	cJSON *status = mount_summary_read(&mount);
-	const pid_t pid = (pid_t)json_int(json_object(status, "daemon"), "pid", 0);
+	struct mount_view *status = mount_summary_read(&mount);
+	const pid_t pid = status ? (pid_t)status->daemon.pid : 0;
 
-	cJSON_Delete(status);
+	view_free(status);
 	snprintf(path, sizeof(path), "/proc/%d/cmdline", pid);
 	FILE *file = fopen(path, "re");
 

@@ -12,7 +12,6 @@
 #include <unistd.h>
 
 #include "base/args.h"
-#include "base/json.h"
 #include "base/output.h"
 #include "base/str.h"
 #include "base/system.h"
@@ -22,6 +21,7 @@
 #include "client/setup/remount.h"
 #include "client/setup/setup.h"
 #include "at_boot.h"
+#include "client/view/view.h"
 #include "launch.h"
 #include "operand.h"
 #include "own_systemd.h"
@@ -181,11 +181,11 @@ static void shared_home_warn(const char *point)
 		!mounts_find(point, &mounted) || mounted.owner != geteuid())
 		return;
 	strcpy(mount.root, point);
-	cJSON *status = mount_summary_read(&mount);
+	struct mount_view *status = mount_summary_read(&mount);
 
-	if (status && !json_object(status, "cluster"))
+	if (status && !status->cluster)
 		say("other machines that share your home have separate locks; see A SHARED HOME in loktfs(8)");
-	cJSON_Delete(status);
+	view_free(status);
 }
 
 /* Prints where the mount is running, and warns if commands may choose another mount. If the mount was just started, is

@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "base/args.h"
-#include "base/json.h"
 #include "base/output.h"
 #include "base/placeholders.h"
 #include "base/processes.h"
@@ -20,7 +19,6 @@
 #include "base/user.h"
 #include "client/freeze.h"
 #include "client/cluster.h"
-#include "client/proc/holder.h"
 #include "client/mount/mount.h"
 #include "client/setup/mounts.h"
 #include "client/setup/own_point.h"
@@ -30,6 +28,7 @@
 #include "client/setup/setup.h"
 #include "client/mount/target.h"
 #include "client/vacancy.h"
+#include "client/view/view.h"
 #include "explain/obstacle.h"
 #include "explain/why/reasons.h"
 #include "explain/refusal.h"
@@ -83,49 +82,49 @@ static int point_choose(char point[PATH_MAX])
 
 /* Returns the first holder or waiter of the lock that is a process on this host, or NULL. A lease does not count, since
  * it needs no running daemon, unless it belongs to `guard --grace`. */
-static const cJSON *local_user_find(const struct mount *mount, const cJSON *lock)
+static const struct party *local_user_find(const struct mount *mount, const struct lock_view *lock)
 {
-	json_each(claim, lock, "holders")
-		if ((!json_is(claim, "kind", "lease") || holder_has_grace(claim)) &&
-			!json_true(claim, "rebooted") && !host_is_other(mount, claim))
+	view_each(claim, lock, holders)
+		if (claim->state != PARTY_LEASE && claim->state != PARTY_LOST_RUN &&
+			!host_is_other(mount, &claim->by))
 			return claim;
-	json_each(claim, lock, "waiters")
-		if (!host_is_other(mount, claim))
+	view_each(claim, lock, waiters)
+		if (!host_is_other(mount, &claim->by))
 			return claim;
 	return NULL;
 }
 
 /* Names the process on this host that `claim` belongs to, in a cluster. The lock's description names only its first
  * holder, which may run on another host. Returns "" if that description has the pid already, or `claim` is NULL. */
-static const char *local_user_text(const cJSON *lock, const cJSON *claim)
+static const char *local_user_text(const struct lock_view *lock, const struct party *claim)
 {
-	const struct party user = party_of(claim);
-	const bool waits = user.position > 0;
+	const struct party *user = claim ? claim : &nobody;
+	const bool waits = user->state == PARTY_WAITS;
 
-	if (!*user.host || (!waits && !user.lease && user.token == lock_of(lock).holder.token))
+	if (!*user->by.host ||
+		(!waits && !party_has_lease(user) && user->token == lock->holder->token))
 		return "";
-	return str("on this host, %s%s %s it", who_text(&user),
-		str_if(user.pid > 0, " (pid %" PRId64 ")", user.pid),
+	return str("on this host, %s%s %s it", who_text(&user->by),
+		str_if(user->pid > 0, " (pid %" PRId64 ")", user->pid),
 		waits ? "waits for" : "holds");
 }
 
 /* Lists the first few of the locks that are held, waited for or frozen, and returns their total number. With `in_use`, it
  * considers only those that a process on this host holds or waits for. */
-static int locks_print(const struct mount *mount, const cJSON *status, bool in_use)
+static int locks_print(const struct mount *mount, const struct mount_view *status, bool in_use)
 {
 	int count = 0;
 
-	json_each(lock, status, "locks") {
-		const cJSON *freeze = freezes_last(lock, NULL);
-		const bool frozen = freeze && json_is(lock, "state", "frozen");
-		const cJSON *user = in_use ? local_user_find(mount, lock) : NULL;
+	view_each(lock, status, locks) {
+		const bool frozen = lock->freeze && !lock->holders;
+		const struct party *user = in_use ? local_user_find(mount, lock) : NULL;
 
 		if (in_use && !user)
 			continue;
-		const char *text = frozen ? freeze_text(freeze, true) : obstacle_text(lock);
+		const char *text = frozen ? freeze_text(lock->freeze, true) : obstacle_text(lock);
 
 		if (*text && count++ < SHOWN)
-			say_result("%s is %s%s", json_text(lock, "name"), text,
+			say_result("%s is %s%s", lock->name, text,
 				str_opt("; ", local_user_text(lock, user)));
 	}
 	if (count > SHOWN)
@@ -163,13 +162,12 @@ static int files_print(const struct mount *mount)
 }
 
 /* Returns the number of the mount's watched jobs. Returns 0 for a cluster, since the other hosts keep watching them. */
-static int watches_count(const struct mount *mount, const cJSON *status)
+static int watches_count(const struct mount *mount, const struct mount_view *status)
 {
-	cJSON *records =
-		status && !json_object(status, "cluster") ? records_read(mount, NULL) : NULL;
+	struct records *records = status && !status->cluster ? records_read(mount, NULL) : NULL;
 	const int count = records_count_watches(records);
 
-	cJSON_Delete(records);
+	view_free(records);
 	return count;
 }
 
@@ -199,10 +197,9 @@ static int suspects_print(const struct mount *mount)
 /* Ends the mount, and waits up to END_MS for its daemon to exit. A running server gets SIGTERM, since a mount with open
  * files or with a shell in it ends only when its daemon does. Returns false, after a message, if it is still
  * mounted. */
-static bool daemon_end(struct launch *launch, const cJSON *status, pid_t server)
+static bool daemon_end(struct launch *launch, const struct mount_view *status, pid_t server)
 {
-	const pid_t supervisor =
-		(pid_t)json_int(json_object(status, "daemon"), "supervisor_pid", 0);
+	const pid_t supervisor = status ? (pid_t)status->daemon.supervisor_pid : 0;
 	const int64_t end_ms = monotonic_ms() + END_MS;
 	char point[PATH_MAX];
 
@@ -250,9 +247,9 @@ static void end_print(const char *point, int left, int watched)
 
 /* Returns true if the mount point must stay protected after the unmount, because a lock may then still be held. `status` is NULL
  * if the mount cannot say who holds its locks, as when its daemon was killed. */
-static bool keeps_placeholders(const cJSON *status, bool force, enum boot_end end)
+static bool keeps_placeholders(const struct mount_view *status, bool force, enum boot_end end)
 {
-	return force || end == BOOT_UNIT_DISABLED || !status || json_object(status, "cluster");
+	return force || end == BOOT_UNIT_DISABLED || !status || status->cluster;
 }
 
 static int serving_end(struct launch *launch, bool force)
@@ -264,7 +261,7 @@ static int serving_end(struct launch *launch, bool force)
 	strcpy(mount.root, launch->point);
 	if (launch->state == POINT_SERVING)
 		vacancies_await(&mount, NULL);
-	cJSON *status = launch->state == POINT_SERVING ? mount_status(&mount, NULL) : NULL;
+	struct mount_view *status = launch->state == POINT_SERVING ? mount_status(&mount) : NULL;
 	const pid_t server = launch->state == POINT_SERVING ? launch_server(launch) : 0;
 	int users = 0;
 
@@ -287,7 +284,7 @@ static int serving_end(struct launch *launch, bool force)
 			end_print(launch->point, left, watched);
 		boot_note_update(mount.root, end);
 	}
-	cJSON_Delete(status);
+	view_free(status);
 	return code;
 }
 

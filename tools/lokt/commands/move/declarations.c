@@ -1,30 +1,32 @@
 /* Reads a mount's declarations for `lokt export`, and checks and creates declarations for `lokt import`. See transfer_mount.h. */
 #include <stdio.h>
+#include <string.h>
 
-#include "base/json.h"
 #include "base/output.h"
+#include "client/view/view.h"
 #include "transfer_mount.h"
 
 bool transfer_mount_declarations(const struct transfer_mount *transfer, struct archive *archive)
 {
-	json_each(json, transfer->jobs, "declared") {
-		const int err =
-			declared_load(archive_add_declaration(archive), transfer->declared, json);
+	view_each(declared, transfer->jobs, declared) {
+		const int err = declared_load(
+			archive_add_declaration(archive), transfer->declared, declared);
 
 		if (err) {
 			say("cannot %s: cannot read declared/%s: %s; try again", transfer->verb,
-				json_text(json, "file"), strerror(err));
+				declared->file, strerror(err));
 			return false;
 		}
 	}
 	return true;
 }
 
-const cJSON *transfer_mount_declared(const struct transfer_mount *transfer, const char *pattern)
+const struct declaration *transfer_mount_declared(
+	const struct transfer_mount *transfer, const char *pattern)
 {
-	const cJSON *json = policy_declared(&transfer->policy, pattern);
+	const struct declaration *declared = policy_declared(&transfer->policy, pattern);
 
-	return json_is(json, "name", pattern) ? json : NULL;
+	return declared && strcmp(declared->name, pattern) == 0 ? declared : NULL;
 }
 
 /* Returns the archive's declaration that governs a name, which is its own or that of its longest prefix, or NULL. */
@@ -42,20 +44,20 @@ static const struct declared_file *governor_find(const struct archive *archive, 
 
 /* Returns true if importing `file`, which governs `lock` in the archive, would change the number of slots of that lock while it
  * is held. */
-static bool lock_is_resized(const cJSON *lock, const struct declared_file *file)
+static bool lock_is_resized(const struct lock_view *lock, const struct declared_file *file)
 {
-	const cJSON *holder = json_object(lock, "holder"),
-		    *declared = json_object(lock, "declared");
+	const struct party *holder = lock->holders;
+	const struct declaration *declared = lock->declared;
 
-	return holder && file->terms.slots && json_int(holder, "slots", 1) != file->terms.slots &&
-		(!declared ||
-			pattern_compare(file->terms.pattern, json_text(declared, "name")) < 0);
+	return holder && file->terms.slots && holder->slots != file->terms.slots &&
+		(!declared || pattern_compare(file->terms.pattern, declared->name) < 0);
 }
 
 /* Notes in `reasons` the declarations that would change a lock in use. Only its governor and its pool can. */
-static void lock_check(const cJSON *lock, const struct archive *archive, const char *reasons[])
+static void lock_check(
+	const struct lock_view *lock, const struct archive *archive, const char *reasons[])
 {
-	const char *name = json_text(lock, "name");
+	const char *name = lock->name;
 	char pool[NAME_MAX_LEN + 1];
 
 	if (strchr(name, '/'))
@@ -78,15 +80,15 @@ static void lock_check(const cJSON *lock, const struct archive *archive, const c
 static const char *declaration_conflict(
 	const struct transfer_mount *transfer, const struct declared_file *file)
 {
-	const cJSON *json = transfer_mount_declared(transfer, file->terms.pattern);
-	const cJSON *settings = json_object(json_object(transfer->status, "log"), "settings");
+	const struct declaration *declared = transfer_mount_declared(transfer, file->terms.pattern);
+
 	struct declared_file there;
 
-	if (json &&
-		(declared_load(&there, transfer->declared, json) != 0 ||
+	if (declared &&
+		(declared_load(&there, transfer->declared, declared) != 0 ||
 			!declared_equal(&there, file)))
 		return "the mount declares it differently; remove that with lokt declare --remove";
-	if (file->terms.named && json_int(settings, "rules", 0) < 7)
+	if (file->terms.named && transfer->status->log.rules < 7)
 		return "it has named slots, and " NAMED_IS_TOO_NEW;
 	return NULL;
 }
@@ -98,7 +100,7 @@ const char **declaration_conflicts(
 
 	for (size_t i = 0; i < archive->declarations.count; i++)
 		reasons[i] = declaration_conflict(transfer, &archive->declarations.at[i]);
-	json_each(lock, transfer->status, "locks")
+	view_each(lock, transfer->status, locks)
 		lock_check(lock, archive, reasons);
 	return reasons;
 }

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/args.h"
@@ -11,6 +12,7 @@
 #include "base/json.h"
 #include "base/output.h"
 #include "base/str.h"
+#include "client/view/view.h"
 #include "transfer_mount.h"
 #include "tree.h"
 
@@ -58,8 +60,8 @@ static bool archive_fill(struct transfer_mount *transfer, struct archive *archiv
 	links_find(archive);
 	transfer_mount_terms(transfer, archive);
 	transfer_mount_watches(transfer, archive);
-	archive->next_token = json_int(json_object(transfer->status, "log"), "next_token", 0);
-	archive->exported_ms = json_time(transfer->status, "now");
+	archive->next_token = transfer->status->log.next_token;
+	archive->exported_ms = transfer->status->now_ms;
 	return true;
 }
 
@@ -109,8 +111,8 @@ static int text_print(const struct text *text)
 
 static void holds_warn(const struct transfer_mount *transfer)
 {
-	const cJSON *totals = json_object(transfer->status, "totals");
-	const int64_t holds = json_int(totals, "holders", 0) - json_int(totals, "leases", 0);
+	const struct totals *totals = &transfer->status->totals;
+	const int64_t holds = totals->holders - totals->leases;
 
 	if (holds > 0)
 		say("%" PRId64 " open hold%s not exported; "
@@ -122,8 +124,8 @@ static void wants_warn(const struct transfer_mount *transfer)
 {
 	bool wants = false;
 
-	json_each(record, transfer->jobs, "jobs")
-		wants |= json_true(record, "wants_watch");
+	view_each(record, transfer->jobs, jobs)
+		wants |= record->wants_watch;
 	if (wants)
 		say("the jobs that max_jobs has left without a watch are not exported; "
 		    "to list them:\t%s jobs --trouble",

@@ -5,15 +5,16 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/args.h"
 #include "base/commands.h"
-#include "base/json.h"
 #include "base/output.h"
 #include "base/user.h"
 #include "base/str.h"
 #include "client/records.h"
+#include "client/view/view.h"
 #include "transfer_mount.h"
 #include "tree.h"
 
@@ -26,7 +27,7 @@
  * import of the same file jumps further than an earlier one. */
 static int64_t token_after(const struct transfer_mount *transfer, const struct archive *archive)
 {
-	const int64_t age_ms = json_time(transfer->status, "now") - archive->exported_ms;
+	const int64_t age_ms = transfer->status->now_ms - archive->exported_ms;
 
 	return archive->next_token + TOKEN_MARGIN + (age_ms > 0 ? age_ms * TOKENS_PER_MS : 0);
 }
@@ -96,22 +97,21 @@ static void token_check(const struct transfer_mount *transfer, const struct term
 {
 	const char *names = term->names;
 	char name[NAME_MAX_LEN + 1];
-	cJSON *status = names_next(&names, name) ? mount_status(&transfer->mount, name) : NULL;
+	struct lock_view *status =
+		names_next(&names, name) ? lock_status(&transfer->mount, name) : NULL;
 
-	json_each(holder, status, "holders")
-		if (json_is(holder, "kind", "lease") && json_is(holder, "owner", term->owner) &&
-			json_int(holder, "uid", -1) == term->uid &&
-			json_int(holder, "token", 0) != term->token)
+	view_each(holder, status, holders)
+		if (party_has_lease(holder) && strcmp(holder->by.owner, term->owner) == 0 &&
+			holder->by.uid == term->uid && holder->token != term->token)
 			say("the lease %s of %s now has the token %" PRId64
 			    ", since another hold here has the token %" PRId64,
-				term->names, term->owner, json_int(holder, "token", 0),
-				term->token);
-	cJSON_Delete(status);
+				term->names, term->owner, holder->token, term->token);
+	view_free(status);
 }
 
 static bool terms_send(const struct transfer_mount *transfer, const struct archive *archive)
 {
-	const int64_t used = json_int(json_object(transfer->status, "log"), "next_token", 0);
+	const int64_t used = transfer->status->log.next_token;
 
 	array_each(term, &archive->terms) {
 		if (term->skipped || (term->present && term->kind == TERM_COOLDOWN))

@@ -2,11 +2,12 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
-#include "base/json.h"
 #include "base/output.h"
 #include "base/user.h"
+#include "client/view/view.h"
 #include "transfer_mount.h"
 #include "tree.h"
 
@@ -115,12 +116,11 @@ static void pools_charge(struct charge_list *charges, const struct transfer_moun
 	}
 }
 
-static void claims_charge(struct charge_list *charges, const cJSON *claims)
+static void claims_charge(struct charge_list *charges, const struct party *claims)
 {
-	json_each_in(claim, claims) {
-		if (!json_is(claim, "kind", "lease") || transfer_mount_member(claim, "position"))
-			charge(charges, (struct charge){.uid = json_int(claim, "uid", 0)},
-				"max_names", 1);
+	view_each_in(claim, claims) {
+		if (!party_has_lease(claim))
+			charge(charges, (struct charge){.uid = claim->by.uid}, "max_names", 1);
 	}
 }
 
@@ -131,12 +131,12 @@ static void transfer_mount_charge(
 		files ? openat(transfer->files, "../run", O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
 	struct archive has = {0};
 
-	json_each(lock, transfer->status, "locks") {
-		claims_charge(charges, transfer_mount_member(lock, "holders"));
-		claims_charge(charges, transfer_mount_member(lock, "waiters"));
+	view_each(lock, transfer->status, locks) {
+		claims_charge(charges, lock->holders);
+		claims_charge(charges, lock->waiters);
 	}
-	json_each(job, transfer->jobs, "jobs")
-		if (json_true(job, "declared")) /* a declared job counts for no user */
+	view_each(job, transfer->jobs, jobs)
+		if (job->declared) /* a declared job counts for no user */
 			charge(charges, (struct charge){.uid = UINT32_MAX}, "max_jobs", 1);
 	transfer_mount_terms(transfer, &has);
 	transfer_mount_watches(transfer, &has);
@@ -164,9 +164,9 @@ static int charge_compare(const void *x, const void *y)
 
 /* Returns false, after a message, if the import adds to `sum` and the result exceeds its limit. The uid -1 stands for
  * all users together. */
-static bool sum_check(const cJSON *settings, const struct charge *sum)
+static bool sum_check(const struct mount_view *status, const struct charge *sum)
 {
-	const char *limits = json_text(settings, sum->limit), *total = strchr(limits, '/');
+	const char *limits = status_limit(status, sum->limit), *total = strchr(limits, '/');
 	const char *unit = strcmp(sum->limit, "max_space") == 0 ? "K" : "";
 	const uint64_t most =
 		total ? strtoull(sum->uid < 0 ? total + 1 : limits, NULL, 10) : UINT64_MAX;
@@ -184,7 +184,8 @@ static bool sum_check(const cJSON *settings, const struct charge *sum)
 
 /* Adds up the sorted charges for each limit, per user if `each` is true, and otherwise for all users together. Returns
  * false, after a message, if the import would exceed a limit. */
-static bool charge_list_check(const struct charge_list *charges, const cJSON *settings, bool each)
+static bool charge_list_check(
+	const struct charge_list *charges, const struct mount_view *status, bool each)
 {
 	for (size_t i = 0; i < charges->count;) {
 		struct charge sum = {
@@ -201,15 +202,15 @@ static bool charge_list_check(const struct charge_list *charges, const cJSON *se
 				sum.amount += one->amount;
 			sum.imported |= one->imported && one->amount;
 		}
-		if (!sum_check(settings, &sum))
+		if (!sum_check(status, &sum))
 			return false;
 	}
 	return true;
 }
 
-static bool sizes_check(const struct archive *archive, const cJSON *settings)
+static bool sizes_check(const struct archive *archive, const struct mount_view *status)
 {
-	const int64_t most = json_int(settings, "max_file_size", INT64_MAX);
+	const int64_t most = status->log.max_file_size;
 
 	array_each(file, &archive->files) {
 		if (file->present || file->kind != FILE_PLAIN || (int64_t)file->data.len <= most)
@@ -224,7 +225,7 @@ static bool sizes_check(const struct archive *archive, const cJSON *settings)
 
 bool limits_check(const struct transfer_mount *transfer, const struct archive *archive)
 {
-	const cJSON *settings = json_object(json_object(transfer->status, "log"), "settings");
+	const struct mount_view *status = transfer->status;
 	struct charge_list charges = {0};
 	bool ok;
 
@@ -234,8 +235,8 @@ bool limits_check(const struct transfer_mount *transfer, const struct archive *a
 	pools_charge(&charges, transfer, archive);
 	files_charge(&charges, archive, true);
 	qsort(charges.at, charges.count, sizeof(struct charge), charge_compare);
-	ok = sizes_check(archive, settings) && charge_list_check(&charges, settings, true) &&
-		charge_list_check(&charges, settings, false);
+	ok = sizes_check(archive, status) && charge_list_check(&charges, status, true) &&
+		charge_list_check(&charges, status, false);
 	free(charges.at);
 	return ok;
 }

@@ -5,6 +5,7 @@
 #include "archive.h"
 #include "client/mount/mount.h"
 #include "client/policy.h"
+#include "client/view/view.h"
 
 struct transfer_mount {
 	struct mount mount;
@@ -12,8 +13,8 @@ struct transfer_mount {
 	/* Descriptors of the file "renew" and the folders files/ and declared/ in the mount, or -1; owned. */
 	int renew, files, declared;
 	/* The mount's status.json, parsed without altering any bytes in its strings; owned. */
-	cJSON *status;
-	cJSON *jobs;          /* the mount's jobs.json; owned */
+	struct mount_view *status;
+	struct records *jobs; /* the mount's jobs.json; owned */
 	struct policy policy; /* an index of the declarations in `jobs` */
 };
 
@@ -26,9 +27,6 @@ void transfer_mount_close(struct transfer_mount *transfer);
 
 /* Reads the mount's status.json and jobs.json again. Returns false after a message. */
 bool transfer_mount_read(struct transfer_mount *transfer);
-
-/* Returns the member `key` of a JSON object, such as the mount's status, or NULL if there is none. */
-const cJSON *transfer_mount_member(const cJSON *object, const char *key);
 
 /* Adds the mount's leases, cooldowns and freezes to an archive, as transfer_mount::status shows them. */
 void transfer_mount_terms(const struct transfer_mount *transfer, struct archive *archive);
@@ -47,7 +45,8 @@ void counts_spell(char out[128], const struct archive *archive);
 bool transfer_mount_declarations(const struct transfer_mount *transfer, struct archive *archive);
 
 /* Returns the mount's declaration with exactly this name or prefix, from transfer_mount::jobs, or NULL. */
-const cJSON *transfer_mount_declared(const struct transfer_mount *transfer, const char *pattern);
+const struct declaration *transfer_mount_declared(
+	const struct transfer_mount *transfer, const char *pattern);
 
 /* Returns an array with an element for each of the archive's declarations: the reason why it cannot be imported into the mount,
  * or NULL if it can. The caller frees the array. */

@@ -7,11 +7,11 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/json.h"
 #include "base/output.h"
 #include "cell.h"
 #include "client/mount/label.h"
 #include "client/records.h"
+#include "client/view/view.h"
 #include "report.h"
 
 static const struct verdict ok = {CODE_OK, "ok", "ok"};
@@ -51,14 +51,13 @@ void health_check_add(
 	}
 }
 
-void health_check_backdate(struct health_check *check, const cJSON *records)
+void health_check_backdate(struct health_check *check, const struct records *records)
 {
-	json_each(record, records, "jobs") {
-		const int64_t success_ms = record_time_ms(record, "last_success_ts");
-		const bool own = json_true(record, "declared") ||
-			json_int(record, "uid", -1) == check->success.uid;
+	view_each(record, records, jobs) {
+		const int64_t success_ms = record->success_ms;
+		const bool own = record->declared || record->uid == check->success.uid;
 
-		if (own && success_ms && json_is(record, "name", check->name))
+		if (own && success_ms && strcmp(record->name, check->name) == 0)
 			check->success_ms = MIN(check->success_ms, success_ms);
 	}
 }

@@ -2,6 +2,7 @@
 #ifndef TOOLS_STATS_HEALTH_CHECK_H
 #define TOOLS_STATS_HEALTH_CHECK_H
 
+#include "client/view/view.h"
 #include "core/base/text.h"
 #include "job_summary.h"
 #include "stats_query.h"
@@ -42,7 +43,7 @@ bool health_check_is_settled(
 /* Lowers health_check::success_ms to the time of the last success in jobs.json (`records`), if that is earlier. Call it if
  * the hold may have outlasted the successful command (run::lingered). The time from the audit log is then the end of the
  * hold, which is too late. */
-void health_check_backdate(struct health_check *check, const cJSON *records);
+void health_check_backdate(struct health_check *check, const struct records *records);
 
 /* Decides whether the job is healthy, and sets health_check::verdict. `within_ms` is the value of --within, or 0. If
  * `current` is false, the newest runs may be missing, and the verdict is "unavailable". */

@@ -3,8 +3,7 @@
 #ifndef TOOLS_STATS_JOB_SUMMARY_H
 #define TOOLS_STATS_JOB_SUMMARY_H
 
-#include <cjson/cJSON.h>
-
+#include "client/view/view.h"
 #include "run.h"
 
 #define JOB_SUMMARY_ANYBODY                                                                        \
@@ -24,11 +23,11 @@ struct job_summary {
 
 /* Fills in `summary` for the job `name` from `records`, the parsed jobs.json. It uses the runs of the user `uid`, or of
  * all users if `uid` is JOB_SUMMARY_ANYBODY. If `cluster` is true, it also copies the host of the last run. */
-void job_summary_make(struct job_summary *summary, const cJSON *records, const char *name,
+void job_summary_make(struct job_summary *summary, const struct records *records, const char *name,
 	int64_t uid, bool cluster);
 
 /* Fills in the exit code or signal of `run` from `records`, the parsed jobs.json. Does nothing unless the last run of
  * the job `name` has the same token as `run`. */
-void job_summary_outcome(struct run *run, const cJSON *records, const char *name);
+void job_summary_outcome(struct run *run, const struct records *records, const char *name);
 
 #endif

@@ -10,13 +10,13 @@
 #include <unistd.h>
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/lines.h"
 #include "base/moment.h"
 #include "base/output.h"
 #include "client/freeze.h"
 #include "client/log/history.h"
 #include "client/records.h"
+#include "client/view/view.h"
 #include "holds.h"
 #include "line.h"
 
@@ -203,13 +203,13 @@ static int log_read(struct pass *pass)
 
 /* Processes the runs in the log, and then the current holders, waiters and freezes in `status`. The caller sets the members of
  * `pass` up to `trial`, and zeros the rest. Returns 0 or an errno. */
-static int pass_run(struct pass *pass, const cJSON *status)
+static int pass_run(struct pass *pass, const struct mount_view *status)
 {
 	struct stats_query *query = pass->query;
 	struct coverage *coverage = &query->coverage;
 
-	pass->last_seq = (uint64_t)json_int(json_object(status, "log"), "seq", 0);
-	pass->last_h = json_text(json_object(status, "log"), "h");
+	pass->last_seq = (uint64_t)status->log.seq;
+	pass->last_h = status->log.h;
 	pass->progress_ms = monotonic_ms() + PROGRESS_AFTER_MS;
 	*coverage = (struct coverage){0};
 	if (pass->from > 0 && query->see && !pass->trial)
@@ -226,37 +226,37 @@ static int pass_run(struct pass *pass, const cJSON *status)
 	return err == 0 && query->tally.failed ? ENOMEM : err;
 }
 
-static bool is_held(const cJSON *status, const char *name, int64_t token)
+static bool is_held(const struct mount_view *status, const char *name, int64_t token)
 {
-	json_each(lock, status, "locks")
-		if (json_is(lock, "name", name))
-			json_each(holder, lock, "holders")
-				if (json_int(holder, "token", 0) == token)
+	view_each(lock, status, locks)
+		if (strcmp(lock->name, name) == 0)
+			view_each(holder, lock, holders)
+				if (holder->token == token)
 					return true;
 	return false;
 }
 
 /* Returns the time from which lines are needed. That is before --since if a command had failed by then and its processes still
  * hold the lock, because status.json does not have that outcome. */
-static int64_t needed_since_ms(const struct stats_query *query, const cJSON *status)
+static int64_t needed_since_ms(const struct stats_query *query, const struct mount_view *status)
 {
-	cJSON *records = records_read(&query->target.mount, nullptr);
+	struct records *records = records_read(&query->target.mount, nullptr);
 	int64_t since_ms = query->since_ms;
 
-	json_each(record, records, "jobs") {
-		const cJSON *last = json_object(record, "last");
+	view_each(record, records, jobs) {
+		const struct last_run *last = &record->last;
 
-		if (json_is(last, "event", "outcome") &&
-			is_held(status, json_text(record, "name"), json_int(last, "token", -1)))
-			since_ms = MIN(since_ms, record_time_ms(last, "ended_ts"));
+		if (strcmp(last->event, "outcome") == 0 &&
+			is_held(status, record->name, last->token))
+			since_ms = MIN(since_ms, last->ended_ms);
 	}
-	cJSON_Delete(records);
+	view_free(records);
 	return since_ms;
 }
 
 /* Returns the offset in the log `fd` from which on it has all the lines that the query needs. A trial of more than a quarter of
  * the log would save too little. */
-static off_t start_find(struct stats_query *query, const cJSON *status, int fd)
+static off_t start_find(struct stats_query *query, const struct mount_view *status, int fd)
 {
 	const off_t old =
 		query->since_ms ? history_offset_before(fd, needed_since_ms(query, status)) : 0;
@@ -277,7 +277,7 @@ static off_t start_find(struct stats_query *query, const cJSON *status, int fd)
 }
 
 /* Counts the runs in audit.jsonl and in `status`. Returns 0 or an errno. */
-static int runs_count(struct stats_query *query, const cJSON *status)
+static int runs_count(struct stats_query *query, const struct mount_view *status)
 {
 	char path[PATH_MAX];
 	int err = mount_path(&query->target.mount, "", "audit.jsonl", path);
@@ -300,16 +300,15 @@ static int runs_count(struct stats_query *query, const cJSON *status)
 
 int stats_query_run(struct stats_query *query)
 {
-	cJSON *status = mount_status_read(&query->target.mount, NULL);
+	struct mount_view *status = mount_status_read(&query->target.mount);
 
 	tally_init(&query->tally);
 	if (!status)
 		return errno;
-	if (!moment_parse(json_text(status, "now"), MOMENT_LAST, &query->now_ms))
-		query->now_ms = moment_now_ms();
+	query->now_ms = status->now_ms;
 	const int err = runs_count(query, status);
 
-	cJSON_Delete(status);
+	view_free(status);
 	tally_sort(&query->tally);
 	recent_runs_close(&query->recent, query->since_ms);
 	return err;

@@ -6,13 +6,13 @@
 #include <string.h>
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/output.h"
 #include "base/prose.h"
 #include "base/str.h"
 #include "client/freeze.h"
 #include "client/proc/job_command.h"
 #include "client/proc/place.h"
+#include "client/view/view.h"
 #include "explain/named.h"
 #include "explain/refusal.h"
 
@@ -84,25 +84,24 @@ static void cell_time(struct table *table, size_t column, int64_t ms)
 
 const char *status_process_text(const struct party *party, const char *word)
 {
-	const bool adopted = party->orphan && !party->inherited;
-	const int64_t pid = adopted ? json_int(party->json, "kept_by", 0) : party->pid;
+	const int64_t pid = party->state == PARTY_ORPHAN ? party->kept_by : party->pid;
 
-	if (party->lease)
+	if (party_has_lease(party))
 		return "lease";
 	if (pid > 0)
-		return str("%s%" PRId64 "%s", word, pid, party->orphan ? " (orphan)" : "");
-	return party->orphan ? "orphan" : "-";
+		return str("%s%" PRId64 "%s", word, pid,
+			party->state == PARTY_ORPHAN ? " (orphan)" : "");
+	return party->state == PARTY_ORPHAN ? "orphan" : "-";
 }
 
 /* Fills the SLOT cell, if the holder has slots of a pool. The column is left out if no row fills it. */
 static void cell_slot(struct table *table, const struct party *holder, const char *name)
 {
-	const char *text = numbers_text(holder, name),
-		   *names = named_slots_text(holder->json, name);
+	const char *text = numbers_text(holder, name), *names = named_slots_text(holder, name);
 
 	if (*names)
 		table_cell(table, LOCK_SLOT, names, NULL);
-	if (json_object(holder->json, "slot_names"))
+	if (holder->pools)
 		return;
 	if (!*text)
 		text = slots_text(holder);
@@ -121,24 +120,25 @@ const char *status_style(const char *state)
 	return strcmp(state, "held") == 0 ? YELLOW : strcmp(state, "frozen") == 0 ? CYAN : GREEN;
 }
 
-static void holder_cells(struct table *table, const cJSON *item, const char *name, bool cluster)
+static void holder_cells(
+	struct table *table, const struct party *holder, const char *name, bool cluster)
 {
-	const struct party holder = party_of(item);
-	const char *style = item ? NULL : DIM, *process = status_process_text(&holder, "");
+	const bool held = holder != &nobody;
+	const char *style = held ? NULL : DIM, *process = status_process_text(holder, "");
 	char place[PLACE_TEXT], command[PROCESS_COMMAND];
 
-	table_cell(table, LOCK_OWNER, item ? who_cell(&holder) : "-", style);
+	table_cell(table, LOCK_OWNER, held ? who_cell(&holder->by) : "-", style);
 	if (cluster)
-		table_cell(table, LOCK_HOST, *holder.host ? holder.host : "-", style);
+		table_cell(table, LOCK_HOST, *holder->by.host ? holder->by.host : "-", style);
 	table_cell(table, LOCK_PID, process, *process == '-' ? DIM : NULL);
-	cell_time(table, LOCK_AGE, holder.age_ms);
-	cell_time(table, LOCK_LEFT, holder.left_ms);
+	cell_time(table, LOCK_AGE, holder->age_ms);
+	cell_time(table, LOCK_LEFT, holder->left_ms);
 	table_number(table, LOCK_WAITING, 0);
-	cell_slot(table, &holder, name);
-	table_cell(table, LOCK_PLACE, place_spell(place, item), NULL);
-	table_cell(table, LOCK_REASON, holder.reason, NULL);
+	cell_slot(table, holder, name);
+	table_cell(table, LOCK_PLACE, place_spell(place, holder), NULL);
+	table_cell(table, LOCK_REASON, holder->reason, NULL);
 	if (is_shown(table))
-		table_cell(table, LOCK_COMMAND, job_command(command, item), NULL);
+		table_cell(table, LOCK_COMMAND, job_command(command, holder), NULL);
 }
 
 /* Fills the STATE cell. On a terminal, a free lock in a cooldown shows "cooldown", a pool shows its used slots, such
@@ -149,11 +149,11 @@ static void cell_state(struct table *table, const struct lock_view *lock)
 
 	if (is_shown(table) && strcmp(state, "free") == 0 && lock->cooldown)
 		state = "cooldown";
-	else if (is_shown(table) && named_is_pool(lock->json) && strcmp(state, "frozen") != 0)
-		state = str("%d of %d", named_count(lock->json).held, named_count(lock->json).all);
-	else if (is_shown(table) && lock->holder.slots > 1)
-		state = str("%" PRId64 " of %" PRId64, lock->used, lock->holder.slots);
-	else if (is_shown(table) && lock->holders == 1 && lock->holder.run_lost)
+	else if (is_shown(table) && named_is_pool(lock) && strcmp(state, "frozen") != 0)
+		state = str("%d of %d", named_count(lock).held, named_count(lock).all);
+	else if (is_shown(table) && lock->holder->slots > 1)
+		state = str("%" PRId64 " of %" PRId64, lock->used, lock->holder->slots);
+	else if (is_shown(table) && lock->nholders == 1 && lock->holder->state == PARTY_LOST_RUN)
 		state = "lost";
 	table_cell(table, LOCK_STATE, state, status_style(lock->state));
 }
@@ -162,29 +162,27 @@ static void cell_state(struct table *table, const struct lock_view *lock)
 static void lock_cells(struct table *table, const struct lock_view *lock)
 {
 	table_cell(
-		table, LOCK_NAME, str("%s%s", lock->name, lock->removed ? " (removed)" : ""), BOLD);
+		table, LOCK_NAME, str("%s%s", lock->name, lock->deleted ? " (removed)" : ""), BOLD);
 	cell_state(table, lock);
-	table_number(table, LOCK_WAITING, lock->waiters);
+	table_number(table, LOCK_WAITING, lock->nwaiters);
 	if (!is_shown(table))
-		cell_time(table, LOCK_THAW, lock->freeze.left_ms);
-	else if (!lock->holder.json)
+		cell_time(table, LOCK_THAW, lock->thaw_ms);
+	else if (!lock->holders)
 		cell_time(table, LOCK_LEFT,
-			lock->freeze.json ? lock->freeze.left_ms
-					  : cooldown_next_ms(lock->cooldown));
+			lock->freeze ? lock->thaw_ms : cooldown_next_ms(lock->cooldown));
 }
 
 /* Adds a lock's rows to the table: one for each holder, or a single row if it has no holder. On a terminal a
  * pool with named slots gets a single row too, since the rows of its slots follow with the holders. */
 static void lock_rows(struct table *table, const struct lock_view *lock, bool cluster)
 {
-	const cJSON *holder =
-		cJSON_GetArrayItem(cJSON_GetObjectItemCaseSensitive(lock->json, "holders"), 0);
+	const struct party *holder = lock->holders;
 
-	if (is_shown(table) && named_is_pool(lock->json))
+	if (is_shown(table) && named_is_pool(lock))
 		holder = NULL;
 	for (bool first = true; first || holder; first = false) {
 		table_row(table);
-		holder_cells(table, holder, lock->name, cluster);
+		holder_cells(table, holder ? holder : &nobody, lock->name, cluster);
 		if (first)
 			lock_cells(table, lock);
 		holder = holder ? holder->next : NULL;
@@ -193,56 +191,53 @@ static void lock_rows(struct table *table, const struct lock_view *lock, bool cl
 
 /* Returns true if a freeze needs its own line above the table, because it covers many locks, or has a label or a
  * reason. */
-static bool freeze_needs_line(const cJSON *item)
+static bool freeze_needs_line(const struct freeze_view *freeze)
 {
-	const struct freeze_view freeze = freeze_of(item);
-
-	return freeze.wide || *freeze.label || *freeze.reason;
+	return freeze->wide || *freeze->label || *freeze->reason;
 }
 
 /* Prints a line about the lock's freeze or cooldown, if the lock's row on a terminal cannot show it fully. */
 static void notes_print(const struct lock_view *lock)
 {
-	const cJSON *freeze = json_object(lock->json, "freeze"), *cooldown = lock->cooldown;
-	const bool held = lock->holder.json;
+	const struct freeze_view *freeze = lock->main_freeze;
+	const struct cooldown_view *cooldown = lock->cooldown;
+	const bool held = lock->holders;
 
 	if (held && freeze && !freeze_needs_line(freeze))
 		prose("%s\n", freeze_sentence(freeze));
-	if (held ? !json_true(cooldown, "running") : freeze || cooldown_allows_retry(cooldown))
+	if (cooldown && (held ? !cooldown->running : freeze || cooldown_allows_retry(cooldown)))
 		status_cooldown_print(lock);
 }
 
 /* Prints a line for each holder whose run is lost, since its row looks like that of any other lease. */
 static void lost_runs_print(const struct lock_view *lock)
 {
-	json_each(holder, lock->json, "holders")
-		if (party_of(holder).run_lost)
+	view_each(holder, lock, holders)
+		if (holder->state == PARTY_LOST_RUN)
 			prose("%s is %s\n", lock->name, holder_text(holder));
 }
 
-void status_table_print(const cJSON *status)
+void status_table_print(const struct mount_view *status)
 {
 	const void *mark = str_mark();
 	struct table table;
 
 	table_init(&table, output_width() > 0 ? shown_columns : piped_columns, LOCK_COLUMNS);
-	freezes_each(freeze, status)
+	view_each(freeze, status, freezes)
 		if (freeze_needs_line(freeze))
 			prose("%s\n", freeze_sentence(freeze));
-	json_each(item, status, "locks") {
-		const struct lock_view lock = lock_of(item);
-
+	view_each(lock, status, locks) {
 		if (is_shown(&table))
-			notes_print(&lock);
+			notes_print(lock);
 		else
-			status_cooldown_print(&lock);
-		lost_runs_print(&lock);
-		lock_rows(&table, &lock, json_object(status, "cluster"));
+			status_cooldown_print(lock);
+		lost_runs_print(lock);
+		lock_rows(&table, lock, status->cluster);
 		str_release(mark);
 	}
 	if (table.rows > 1)
 		table_print(&table, output_colour(stdout));
-	else if (!freezes_next(status, NULL))
+	else if (!status->freezes)
 		puts("nothing is held, waited for or frozen");
 	table_finish(&table);
 }

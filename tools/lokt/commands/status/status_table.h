@@ -2,13 +2,11 @@
 #ifndef TOOLS_STATUS_TABLE_H
 #define TOOLS_STATUS_TABLE_H
 
-#include <cjson/cJSON.h>
-
 #include "base/table.h"
-#include "client/view.h"
+#include "client/view/view.h"
 
 /* Prints a table of all locks in status.json, with lines about freezes and cooldowns above the table. */
-void status_table_print(const cJSON *status);
+void status_table_print(const struct mount_view *status);
 
 /* Returns the text that identifies the process of a holder or waiter: its pid, with `word` as a prefix. If there is no
  * pid to show, returns "lease", "orphan" or "-". */

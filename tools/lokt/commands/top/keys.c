@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "base/terminal.h"
+#include "client/view/view.h"
 #include "core/base/duration.h"
 #include "base/duration.h"
-#include "base/json.h"
 #include "top.h"
 #include "base/output.h"
 #include "core/base/spec.h"
@@ -35,25 +35,25 @@ static void break_ask(struct top *top)
 {
 	const struct row *row = top_chosen(top);
 	const size_t number = top->page == PAGE_ONE ? top->person : 0;
-	const struct party person = party_of(row ? row_person(row, number) : NULL);
-	const char *names = names_text(person.json);
+	const struct party *person = row ? row_person(row, number) : &nobody;
+	const char *names = person->names;
 
-	if (row && row->lock.holders > 1 && top->page == PAGE_NAMES) {
+	if (row && row->lock->nholders > 1 && top->page == PAGE_NAMES) {
 		top->page = PAGE_ONE;
 		top->person = 0;
-		top_say(top, "%s has %d holders: choose one, then b", row->lock.name,
-			row->lock.holders);
+		top_say(top, "%s has %d holders: choose one, then b", row->lock->name,
+			row->lock->nholders);
 		return;
 	}
-	top->token = person.token;
+	top->token = person->token;
 	if (!row || top->token <= 0) {
 		top_say(top, "there is no hold to break here");
 		return;
 	}
-	ask_begin(top, ASK_BREAK, row->lock.name);
+	ask_begin(top, ASK_BREAK, row->lock->name);
 	snprintf(top->question, sizeof(top->question),
 		"break token %" PRId64 " of %s held by %s (%s)? y/n", top->token,
-		*names ? names : row->lock.name, who_text(&person), process_text(&person));
+		*names ? names : row->lock->name, who_text(&person->by), process_text(person));
 }
 
 static void freeze_ask(struct top *top)
@@ -64,29 +64,28 @@ static void freeze_ask(struct top *top)
 		top_say(top, "there is no name to freeze here");
 		return;
 	}
-	ask_begin(top, ASK_FREEZE, row->lock.name);
+	ask_begin(top, ASK_FREEZE, row->lock->name);
 	snprintf(top->question, sizeof(top->question),
-		"freeze %s for how long (" FREEZE_DEFAULT ")? ", row->lock.name);
+		"freeze %s for how long (" FREEZE_DEFAULT ")? ", row->lock->name);
 }
 
 /* Offers one freeze: of the chosen row, or else of the whole mount or of a prefix. */
 static void unfreeze_ask(struct top *top)
 {
 	const struct row *row = top_chosen(top);
-	const cJSON *wide = top->rows.frozen_all ? top->rows.frozen_all : top->rows.frozen_prefix;
-	const cJSON *freeze =
-		row && row->lock.freeze.json ? json_object(row->lock.json, "freeze") : wide;
-	const char *name = json_text(freeze, "name"), *label = json_text(freeze, "label");
+	const struct freeze_view *wide =
+		top->rows.frozen_all ? top->rows.frozen_all : top->rows.frozen_prefix;
+	const struct freeze_view *freeze = row && row->lock->freeze ? row->lock->main_freeze : wide;
 
 	if (!freeze) {
-		top_say(top, "%s is not frozen", row ? row->lock.name : "it");
+		top_say(top, "%s is not frozen", row ? row->lock->name : "it");
 		return;
 	}
-	ask_begin(top, ASK_UNFREEZE, name);
-	if (*label)
-		text_append(top->target, sizeof(top->target), FREEZE_LABEL "%s", label);
-	snprintf(top->question, sizeof(top->question), "unfreeze %s %s? y/n", freeze_what(name),
-		freeze_by_text(freeze));
+	ask_begin(top, ASK_UNFREEZE, freeze->name);
+	if (*freeze->label)
+		text_append(top->target, sizeof(top->target), FREEZE_LABEL "%s", freeze->label);
+	snprintf(top->question, sizeof(top->question), "unfreeze %s %s? y/n",
+		freeze_what(freeze->name), freeze_by_text(freeze));
 }
 
 static void filter_ask(struct top *top)

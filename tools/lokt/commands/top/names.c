@@ -5,12 +5,11 @@
 #include <stdio.h>
 
 #include "base/str.h"
-#include "client/proc/holder.h"
 #include "base/duration.h"
-#include "base/json.h"
 #include "client/proc/job_command.h"
 #include "client/proc/place.h"
 #include "base/output.h"
+#include "client/view/view.h"
 #include "explain/named.h"
 #include "explain/refusal.h"
 
@@ -57,33 +56,34 @@ static void number_put(char *cell, int64_t number)
 /* The process that has the hold now. A lease is of none. */
 static void pid_put(char *cell, const struct party *person)
 {
-	number_put(cell, person->lease ? 0 : person->pid);
+	number_put(cell, party_has_lease(person) ? 0 : person->pid);
 }
 
 /* "ada", or "ada@web1" on a cluster. */
 static void owner_put(char *cell, const struct party *person)
 {
-	cell_put(cell, person->json ? str_join("@", who_cell(person), person->host) : "-");
+	cell_put(cell,
+		person != &nobody ? str_join("@", who_cell(&person->by), person->by.host) : "-");
 }
 
 /* Returns the time that the hold has left, or else that until the next run of a cooldown. A terminal may have no room for
  * THAW, so there a freeze has its time here too. */
 static int64_t ttl_find(const struct lock_view *lock)
 {
-	if (lock->holder.json && !named_is_pool(lock->json))
-		return lock->holder.left_ms;
-	if (lock->freeze.json)
-		return output_width() > 0 ? lock->freeze.left_ms : -1;
+	if (lock->holders && !named_is_pool(lock))
+		return lock->holder->left_ms;
+	if (lock->freeze)
+		return output_width() > 0 ? lock->thaw_ms : -1;
 	return cooldown_next_ms(lock->cooldown);
 }
 
 void names_cells(struct cells *cells, const struct row *row)
 {
 	char(*text)[GRID_CELL] = cells->text;
-	const struct lock_view *lock = &row->lock;
-	const struct party nobody = party_of(NULL);
+	const struct lock_view *lock = row->lock;
+
 	/* The rows of a pool's named slots show its holders. */
-	const struct party *holder = named_is_pool(lock->json) ? &nobody : &lock->holder;
+	const struct party *holder = named_is_pool(lock) ? &nobody : lock->holder;
 
 	cell_put(text[NAMES_NAME], lock->name);
 	cell_put(text[NAMES_STATE], row_state(row));
@@ -91,18 +91,18 @@ void names_cells(struct cells *cells, const struct row *row)
 	pid_put(text[NAMES_PID], holder);
 	duration_abridge(text[NAMES_AGE], GRID_CELL, holder->age_ms);
 	duration_abridge(text[NAMES_TTL], GRID_CELL, ttl_find(lock));
-	number_put(text[NAMES_WAIT], lock->waiters);
+	number_put(text[NAMES_WAIT], lock->nwaiters);
 	duration_abridge(text[NAMES_LONGEST], GRID_CELL, row->longest_ms);
-	duration_abridge(text[NAMES_THAW], GRID_CELL, lock->freeze.left_ms);
-	place_spell(text[NAMES_PLACE], holder->json);
+	duration_abridge(text[NAMES_THAW], GRID_CELL, lock->thaw_ms);
+	place_spell(text[NAMES_PLACE], holder);
 	cell_put(text[NAMES_REASON], holder->reason);
-	job_command(text[NAMES_COMMAND], output_width() > 0 ? holder->json : NULL);
+	job_command(text[NAMES_COMMAND], output_width() > 0 ? holder : &nobody);
 }
 
 /* Returns "exclusive", "shared", "1 of 4", or all names of a group. */
 static const char *mode_text(const struct party *person)
 {
-	const char *names = names_text(person->json);
+	const char *names = person->names;
 
 	if (*names)
 		return str("%s%s", person->shared ? "shared " : "", names);
@@ -113,37 +113,36 @@ static const char *mode_text(const struct party *person)
 
 static const char *process_state_text(const struct party *person)
 {
-	const char *status = json_text(person->json, "pid_status");
+	const char *status = person->pid_status;
 
-	if (person->run_lost)
+	if (person->state == PARTY_LOST_RUN)
 		return "lost";
-	if (person->inherited)
+	if (person->state == PARTY_INHERITED)
 		return "inherited";
-	if (host_is_remote(person->json))
+	if (person->by.remote)
 		return "remote";
 	return *status ? status : "-";
 }
 
-void people_cells(struct cells *cells, const cJSON *item)
+void people_cells(struct cells *cells, const struct party *person)
 {
 	char(*text)[GRID_CELL] = cells->text;
-	const struct party person = party_of(item);
-	const char *numbers = numbers_text(&person, NULL);
-	const bool waits = person.position > 0;
+	const char *numbers = numbers_text(person, NULL);
+	const bool waits = person->position > 0;
 
-	cell_put(text[PEOPLE_ROLE], waits ? str("%" PRId64, person.position) : "holds");
-	owner_put(text[PEOPLE_OWNER], &person);
-	pid_put(text[PEOPLE_PID], &person);
-	duration_abridge(text[PEOPLE_FOR], GRID_CELL, waits ? person.waited_ms : person.age_ms);
-	duration_abridge(text[PEOPLE_LEFT], GRID_CELL, person.left_ms);
-	number_put(text[PEOPLE_TOKEN], person.token);
+	cell_put(text[PEOPLE_ROLE], waits ? str("%" PRId64, person->position) : "holds");
+	owner_put(text[PEOPLE_OWNER], person);
+	pid_put(text[PEOPLE_PID], person);
+	duration_abridge(text[PEOPLE_FOR], GRID_CELL, waits ? person->waited_ms : person->age_ms);
+	duration_abridge(text[PEOPLE_LEFT], GRID_CELL, person->left_ms);
+	number_put(text[PEOPLE_TOKEN], person->token);
 	cell_put(text[PEOPLE_MODE],
-		str_join(", ", mode_text(&person),
-			str_if(*numbers, "slot%s %s", str_plural(person.take), numbers),
-			terms_text(&person)));
-	cell_put(text[PEOPLE_STATUS], process_state_text(&person));
-	cell_put(text[PEOPLE_UID], str("%" PRId64, person.uid));
-	place_spell(text[PEOPLE_PLACE], item);
-	job_command(text[PEOPLE_COMMAND], item);
-	cell_put(text[PEOPLE_REASON], person.reason);
+		str_join(", ", mode_text(person),
+			str_if(*numbers, "slot%s %s", str_plural(person->take), numbers),
+			terms_text(person)));
+	cell_put(text[PEOPLE_STATUS], process_state_text(person));
+	cell_put(text[PEOPLE_UID], str("%" PRId64, person->by.uid));
+	place_spell(text[PEOPLE_PLACE], person);
+	job_command(text[PEOPLE_COMMAND], person);
+	cell_put(text[PEOPLE_REASON], person->reason);
 }

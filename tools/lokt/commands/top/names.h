@@ -2,6 +2,7 @@
 #ifndef TOOLS_TOP_NAMES_H
 #define TOOLS_TOP_NAMES_H
 
+#include "client/view/view.h"
 #include "grid.h"
 #include "rows.h"
 
@@ -42,6 +43,6 @@ extern const struct column people_columns[PEOPLE_COLUMNS];
 
 /* The cells of a row of the first, and of a holder or waiter in the second. */
 void names_cells(struct cells *cells, const struct row *row);
-void people_cells(struct cells *cells, const cJSON *person);
+void people_cells(struct cells *cells, const struct party *person);
 
 #endif

@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "client/mount/mount.h"
 #include "base/output.h"
+#include "client/view/view.h"
 #include "explain/cooldown.h"
 #include "top.h"
 
@@ -18,7 +18,7 @@
 
 static bool is_chosen(const struct top *top, const struct row *row)
 {
-	return strcmp(row->lock.name, top->chosen) == 0 && row->removed == top->chosen_removed;
+	return strcmp(row->lock->name, top->chosen) == 0 && row->removed == top->chosen_removed;
 }
 
 const struct row *top_chosen(const struct top *top)
@@ -28,14 +28,15 @@ const struct row *top_chosen(const struct top *top)
 	return row && is_chosen(top, row) ? row : NULL;
 }
 
-const cJSON *row_person(const struct row *row, size_t number)
+const struct party *row_person(const struct row *row, size_t number)
 {
-	const size_t holders = (size_t)row->lock.holders;
-	const bool holder = number < holders;
-	const cJSON *people =
-		cJSON_GetObjectItemCaseSensitive(row->lock.json, holder ? "holders" : "waiters");
-
-	return cJSON_GetArrayItem(people, (int)(holder ? number : number - holders));
+	view_each(holder, row->lock, holders)
+		if (number-- == 0)
+			return holder;
+	view_each(waiter, row->lock, waiters)
+		if (number-- == 0)
+			return waiter;
+	return &nobody;
 }
 
 void top_choose(struct top *top, size_t at)
@@ -46,7 +47,7 @@ void top_choose(struct top *top, size_t at)
 	if (top->at >= rows->count)
 		return;
 	top->chosen_removed = rows->all[top->at].removed;
-	snprintf(top->chosen, sizeof(top->chosen), "%s", rows->all[top->at].lock.name);
+	snprintf(top->chosen, sizeof(top->chosen), "%s", rows->all[top->at].lock->name);
 }
 
 void top_say(struct top *top, const char *format, ...)
@@ -82,7 +83,10 @@ static void chosen_find(struct top *top)
 
 static void trouble_again(struct top *top)
 {
-	trouble_find(&top->trouble, top->rows.status, name_passes, top->filter);
+	const struct mount_view *status = top->rows.status;
+
+	trouble_find(&top->trouble, status ? status->locks : NULL, status ? status->freezes : NULL,
+		name_passes, top->filter);
 }
 
 void top_again(struct top *top)
@@ -96,7 +100,7 @@ void top_again(struct top *top)
 static void rate_work_out(struct top *top)
 {
 	int64_t now = monotonic_ms(), passed = now - top->rate_ms;
-	int64_t grants = json_int(json_object(top->rows.status, "totals"), "grants", 0);
+	int64_t grants = top->rows.status->totals.grants;
 
 	if (top->rate_ms != 0 && passed < RATE_MS)
 		return;
@@ -109,12 +113,12 @@ static void rate_work_out(struct top *top)
 
 static void status_take(struct top *top, const char *text)
 {
-	cJSON *status = json_parse(text);
+	struct mount_view *status = status_parse(text);
 
-	if (status)
-		mount_keepers_add(top->mount, status);
-	if (json_count(status, "locks") > 0)
-		next_runs_note(top->mount, status, NULL);
+	if (status) {
+		mount_keepers_add(top->mount, status->locks);
+		next_runs_note(status);
+	}
 	if (status && rows_set(&top->rows, status, top->filter, top->order)) {
 		chosen_find(top);
 		rate_work_out(top);
@@ -127,7 +131,7 @@ static void status_take(struct top *top, const char *text)
 static void jobs_take(struct top *top, const char *text)
 {
 	trouble_finish(&top->trouble);
-	top->trouble.records = json_parse(text);
+	top->trouble.records = records_parse(text);
 	trouble_again(top);
 }
 
@@ -154,7 +158,7 @@ static void done_say(struct top *top, const char *text)
 		top_say(top, "%s: %s", name, strerror(err));
 	else if (strcmp(verb, "break") == 0)
 		top_say(top, "token %" PRId64 " of %s %s", number, name,
-			json_object(top->rows.status, "cluster")
+			top->rows.status && top->rows.status->cluster
 				? "ends when its host confirms or is gone"
 				: "is broken");
 	else if (strcmp(verb, "freeze") == 0)

@@ -5,9 +5,9 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/json.h"
 #include "base/str.h"
 #include "client/freeze.h"
+#include "client/view/view.h"
 #include "explain/refusal.h"
 #include "base/statusline.h"
 #include "names.h"
@@ -68,15 +68,15 @@ static size_t window_move(struct top *top, size_t at, size_t count, size_t lines
 
 static void name_attrs(attr_t attrs[GRID_COLUMNS], const struct row *row)
 {
-	const bool dead = row->lock.holder.dead && !row->lock.holder.inherited;
+	const bool dead = row->lock->holder->dead && row->lock->holder->state != PARTY_INHERITED;
 
 	for (size_t i = 0; i < GRID_COLUMNS; i++)
 		attrs[i] = A_NORMAL;
-	if (row->lock.freeze.json)
+	if (row->lock->freeze)
 		attrs[NAMES_STATE] = attrs[NAMES_THAW] = screen_tint(TINT_FROZEN);
-	if (row->lock.waiters > 0)
+	if (row->lock->nwaiters > 0)
 		attrs[NAMES_WAIT] = attrs[NAMES_LONGEST] = screen_tint(TINT_WAIT);
-	if (row->removed || row->lock.holder.run_lost)
+	if (row->removed || row->lock->holder->state == PARTY_LOST_RUN)
 		attrs[NAMES_STATE] = screen_tint(TINT_BAD);
 	if (dead)
 		attrs[NAMES_PID] = screen_tint(TINT_BAD);
@@ -108,11 +108,10 @@ static void names_draw(struct top *top, int y, int lines)
 	if (rows->count == 0 && lines > 1)
 		text_draw(y + 1, 0, COLS, A_DIM,
 			rows->names ? "nothing matches the filter"
-				: !json_object(rows->status, "totals")
+				: !rows->status || rows->status->loading
 				? "the state of the cluster is not known yet"
-				: freezes_next(rows->status, NULL)
-				? "nothing is held or waited for"
-				: "nothing is held, waited for or frozen");
+				: rows->status->freezes ? "nothing is held or waited for"
+							: "nothing is held, waited for or frozen");
 }
 
 static enum tint event_tint(const struct happened *event)
@@ -162,19 +161,19 @@ static int one_title_draw(const struct top *top, const struct row *row, int y)
 	int lines = 1;
 
 	if (row)
-		state = row->lock.state;
+		state = row->lock->state;
 	else if (spelling_is_path(top->chosen))
 		state = "free, renamed or removed by now";
 	text_draw(y, 0, COLS, A_BOLD,
 		str("%s%s is %s", top->chosen, top->chosen_removed ? " (removed)" : "", state));
 	if (!row)
 		return lines;
-	freezes_each(freeze, row->lock.json)
+	view_each(freeze, row->lock, freezes)
 		if (lines <= MAX(LINES / 3, 1))
 			text_draw(y + lines++, 0, COLS, screen_tint(TINT_FROZEN),
 				freeze_text(freeze, true));
-	if (row->lock.cooldown)
-		text_draw(y + lines++, 0, COLS, A_NORMAL, cooldown_text(row->lock.cooldown));
+	if (row->lock->cooldown)
+		text_draw(y + lines++, 0, COLS, A_NORMAL, cooldown_text(row->lock->cooldown));
 	return lines;
 }
 

@@ -1,24 +1,23 @@
 /* See recent.h. */
+#include "client/view/view.h"
 #include "recent.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#include "base/json.h"
-
 void recent_add(struct recent *recent, const char *line)
 {
 	struct happened *happened = &recent->ring[recent->count % RECENT_ROOM];
-	cJSON *event = strstr(line, "\"event\":\"checkpoint\"") ? NULL : json_parse(line);
-	const char *ts = event ? json_text(event, "ts") : "";
+	struct event *event = strstr(line, "\"event\":\"checkpoint\"") ? NULL : event_parse(line);
+	const char *ts = event ? event->ts : "";
 
 	if (!event)
 		return;
 	snprintf(happened->time, sizeof(happened->time), "%s", strlen(ts) > 11 ? ts + 11 : "");
-	snprintf(happened->kind, sizeof(happened->kind), "%s", json_text(event, "event"));
+	snprintf(happened->kind, sizeof(happened->kind), "%s", event->kind);
 	happened->red = event_is_red(event);
 	event_spell(happened->text, event);
-	cJSON_Delete(event);
+	view_free(event);
 	recent->count++;
 }
 

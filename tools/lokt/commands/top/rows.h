@@ -6,32 +6,30 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <cjson/cJSON.h>
-
-#include "client/view.h"
+#include "client/view/view.h"
 
 struct row {
-	struct lock_view lock; /* it leads into rows::status */
-	int64_t removed;       /* tells removed files of one name apart; 0: it is not removed */
-	int64_t longest_ms;    /* the longest wait; -1: none */
+	const struct lock_view *lock; /* it leads into rows::status */
+	int64_t removed;    /* tells removed files of one name apart; 0: it is not removed */
+	int64_t longest_ms; /* the longest wait; -1: none */
 };
 
 enum order { ORDER_NAME, ORDER_AGE, ORDER_WAITERS, ORDERS };
 
 struct rows {
-	cJSON *status;                     /* owned; NULL before the first */
+	struct mount_view *status;         /* owned; NULL before the first */
 	struct row *all;                   /* those that pass the filter; owned */
 	size_t count, names, held, frozen; /* `count` of `names` pass; the rest count all names */
 	size_t waiting;                    /* jobs that wait for any name */
-	const cJSON *frozen_all;           /* the last freeze of the whole mount; NULL: none */
-	const cJSON *frozen_prefix;        /* likewise, of any prefix */
+	const struct freeze_view *frozen_all; /* the last freeze of the whole mount; NULL: none */
+	const struct freeze_view *frozen_prefix; /* likewise, of any prefix */
 };
 
 void rows_finish(struct rows *rows);
 
 /* Takes over a status, and makes rows of what passes `filter`: "" or a part of a name or a label,
  * in whatever case. False: out of memory, and nothing changed but that `status` is deleted. */
-bool rows_set(struct rows *rows, cJSON *status, const char *filter, enum order order);
+bool rows_set(struct rows *rows, struct mount_view *status, const char *filter, enum order order);
 
 /* Returns true if a name passes such a filter. */
 bool name_passes(const char *name, const char *filter);

@@ -9,10 +9,10 @@
 #include <unistd.h>
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/moment.h"
 #include "base/output.h"
 #include "base/statusline.h"
+#include "client/view/view.h"
 #include "grid.h"
 #include "page.h"
 #include "top.h"
@@ -86,7 +86,7 @@ void screen_stop(void)
 static void health_add(struct statusline *bar, const struct top *top)
 {
 	int64_t silent = monotonic_ms() - top->heard_ms;
-	const cJSON *cluster = json_object(top->rows.status, "cluster");
+	const struct cluster_view *cluster = top->rows.status ? top->rows.status->cluster : NULL;
 	char text[DURATION_TEXT];
 
 	if (top->paused) {
@@ -95,13 +95,12 @@ static void health_add(struct statusline *bar, const struct top *top)
 		duration_abridge(text, sizeof(text), silent / 1000 * 1000);
 		statusline_add(bar, 0, screen_tint(TINT_BAD), "", "NO ANSWER FOR %s", text);
 	}
-	duration_abridge(text, sizeof(text), json_int(cluster, "age_ms", 0));
-	if (cluster && !json_is(cluster, "state", "serving"))
+	duration_abridge(text, sizeof(text), cluster ? cluster->age_ms : 0);
+	if (cluster && !cluster->serving)
 		statusline_add(
 			bar, 0, screen_tint(TINT_BAD), "", "NOT SERVING, STATE %s OLD", text);
 	else if (cluster)
-		statusline_add(bar, 5, screen_tint(TINT_GOOD), "", "cluster %s",
-			json_text(cluster, "name"));
+		statusline_add(bar, 5, screen_tint(TINT_GOOD), "", "cluster %s", cluster->name);
 	else if (top->writable == 0)
 		statusline_add(bar, 0, screen_tint(TINT_BAD), "", "LOG NOT WRITABLE");
 	else if (top->writable > 0)
@@ -112,29 +111,30 @@ static void frozen_add(struct statusline *bar, const struct rows *rows)
 {
 	char left[DURATION_TEXT];
 
-	duration_abridge(left, sizeof(left), freeze_of(rows->frozen_all).left_ms);
+	duration_abridge(left, sizeof(left), rows->frozen_all ? rows->frozen_all->left_ms : -1);
 	if (rows->frozen_all)
 		statusline_add(bar, 0, screen_tint(TINT_FROZEN), "", "ALL FROZEN for %s", left);
 	else
 		statusline_add(bar, 1, rows->frozen ? screen_tint(TINT_FROZEN) : A_NORMAL, "",
 			"frozen %zu", rows->frozen);
-	duration_abridge(left, sizeof(left), freeze_of(rows->frozen_prefix).left_ms);
+	duration_abridge(
+		left, sizeof(left), rows->frozen_prefix ? rows->frozen_prefix->left_ms : -1);
 	if (rows->frozen_prefix)
 		statusline_add(bar, 1, screen_tint(TINT_FROZEN), "", "%s FROZEN for %s",
-			json_text(rows->frozen_prefix, "name"), left);
+			rows->frozen_prefix->name, left);
 }
 
 static void summary_draw(const struct top *top)
 {
 	const struct rows *rows = &top->rows;
-	const cJSON *daemon = json_object(rows->status, "daemon");
-	const int64_t restarts = json_int(daemon, "restarts", 0);
+	const struct mount_view *status = rows->status;
+	const int64_t restarts = status ? status->daemon.restarts : 0;
 	struct statusline bar = {0};
 	char up[DURATION_TEXT];
 
-	duration_abridge(up, sizeof(up), moment_age_ms(json_text(daemon, "started_ts")));
+	duration_abridge(up, sizeof(up), moment_age_ms(status ? status->daemon.started_ts : ""));
 	statusline_add(&bar, 6, A_BOLD, "", "lokt top");
-	statusline_add(&bar, 3, A_NORMAL, "", "%.64s", json_text(rows->status, "host"));
+	statusline_add(&bar, 3, A_NORMAL, "", "%.64s", status ? status->host : "");
 	statusline_add(&bar, 7, A_DIM, "", "up %s", up);
 	if (restarts > 0)
 		statusline_add(&bar, 8, A_DIM, "", "%" PRId64 " restart%s", restarts,

@@ -4,9 +4,9 @@
 #include "base/prose.h"
 #include "client/freeze.h"
 #include "client/cluster.h"
-#include "base/json.h"
 #include "client/mount/mount.h"
 #include "client/records.h"
+#include "client/view/view.h"
 #include "commands/jobs/words.h"
 #include "base/output.h"
 #include "explain/refusal.h"
@@ -30,11 +30,12 @@ static void rows_print(const struct rows *rows)
 }
 
 /* Standard output has only the table, which scripts read. */
-static void trouble_say(const struct mount *mount, const cJSON *status, const char *filter)
+static void trouble_say(
+	const struct mount *mount, const struct mount_view *status, const char *filter)
 {
 	struct trouble trouble = {.records = records_read(mount, NULL)};
 
-	trouble_find(&trouble, status, name_passes, filter);
+	trouble_find(&trouble, status->locks, status->freezes, name_passes, filter);
 	for (size_t i = 0; i < trouble.rows.count; i++)
 		say("%s", job_trouble_text(&trouble.rows.all[i]));
 	trouble_finish(&trouble);
@@ -42,17 +43,17 @@ static void trouble_say(const struct mount *mount, const cJSON *status, const ch
 
 int snapshot_print(const struct mount *mount, const char *filter)
 {
-	cJSON *status = mount_status(mount, NULL);
+	struct mount_view *status = mount_status(mount);
 	struct rows rows = {0};
 
 	if (!status)
 		return refusal_say(mount, DEED_READ, "status", errno, 0);
-	next_runs_note(mount, status, NULL);
+	next_runs_note(status);
 	if (!rows_set(&rows, status, filter, ORDER_NAME))
 		return refusal_say(mount, DEED_READ, "status", ENOMEM, 0);
-	cluster_warn(json_object(status, "cluster"));
-	freezes_each(freeze, status)
-		if (freeze_is_wide(json_text(freeze, "name")))
+	cluster_warn(status->cluster);
+	view_each(freeze, status, freezes)
+		if (freeze_is_wide(freeze->name))
 			prose("%s\n", freeze_sentence(freeze));
 	rows_print(&rows);
 	trouble_say(mount, status, filter);

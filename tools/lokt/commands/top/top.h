@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "base/spelling.h"
+#include "client/view/view.h"
 #include "commands/jobs/trouble.h"
 #include "feed.h"
 #include "recent.h"
@@ -61,8 +62,8 @@ struct top {
 /* The chosen row; NULL when there is none. */
 const struct row *top_chosen(const struct top *top);
 
-/* The holder or waiter of that number of a row, holders first; NULL: there are not so many. */
-const cJSON *row_person(const struct row *row, size_t number);
+/* The holder or waiter of that number of a row, holders first; `nobody`: there are not so many. */
+const struct party *row_person(const struct row *row, size_t number);
 
 /* Chooses the row of that number, or the last one. */
 void top_choose(struct top *top, size_t at);

@@ -9,7 +9,6 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "base/json.h"
 #include "base/moment.h"
 #include "base/output.h"
 #include "base/prose.h"
@@ -21,6 +20,7 @@
 #include "client/setup/remount.h"
 #include "client/setup/setup.h"
 #include "client/mount/timed_call.h"
+#include "client/view/view.h"
 #include "core/base/word.h"
 #include "explain/why/reasons.h"
 
@@ -35,13 +35,13 @@
 struct output_query {
 	const struct mount *mount;
 	const struct reasons *reasons;
-	const cJSON *records;
+	const struct records *records;
 	bool homeless;
 };
 
-static int64_t start_of(const cJSON *last)
+static int64_t start_of(const struct last_run *last)
 {
-	return record_time_ms(last, "ended_ts") - json_int(last, "held_ms", 0);
+	return last->ended_ms - last->held_ms;
 }
 
 /* Returns when the saved run failed, which is when its output was saved. The result is never before the run's start,
@@ -54,30 +54,28 @@ static int64_t failure_ms(const struct saved_stderr *saved)
 /* Returns true if the saved output belongs to the run `last` of jobs.json. The tokens must match and the times must
  * overlap, because a mount with a new log repeats tokens. The two start times cannot simply be compared, since
  * `held_ms` leaves out the time for which the machine was suspended. */
-static bool is_of_run(const struct saved_stderr *saved, const cJSON *last)
+static bool is_of_run(const struct saved_stderr *saved, const struct last_run *last)
 {
-	return json_int(last, "token", 0) == (int64_t)saved->token &&
+	return last->token == (int64_t)saved->token &&
 		failure_ms(saved) >= start_of(last) - SLACK_MS &&
-		saved->start_ms <= record_time_ms(last, "ended_ts") + SLACK_MS;
+		saved->start_ms <= last->ended_ms + SLACK_MS;
 }
 
 /* Returns true if `record` is the caller's job, and the job has run again since the saved failure but has not
  * succeeded, so that it is still in trouble. */
-static bool is_unresolved(
-	const struct saved_stderr *saved, const struct output_query *query, const cJSON *record)
+static bool is_unresolved(const struct saved_stderr *saved, const struct output_query *query,
+	const struct record *record)
 {
-	return record == query->reasons->job && json_true(record, "trouble") &&
-		json_int(record, "failures", 0) > 0 &&
-		json_int(json_object(record, "last"), "token", 0) != (int64_t)saved->token &&
-		record_time_ms(record, "last_success_ts") <= failure_ms(saved);
+	return record == query->reasons->job && record->trouble && record->failures > 0 &&
+		record->last.token != (int64_t)saved->token &&
+		record->success_ms <= failure_ms(saved);
 }
 
 /* Returns true if the job has failed since its last success, but its last run has no outcome, as with a lease that was
  * taken by hand. */
-static bool failed_earlier(const cJSON *record)
+static bool failed_earlier(const struct record *record)
 {
-	return json_int(record, "failures", 0) > 0 &&
-		json_is(json_object(record, "last"), "result", "untold");
+	return record->failures > 0 && record->last.result == LAST_UNTOLD;
 }
 
 /* Returns true if the saved output can be deleted, because it belongs neither to the last run of a watched job nor to
@@ -85,13 +83,12 @@ static bool failed_earlier(const cJSON *record)
  * recorded yet. */
 static bool is_stale(const struct saved_stderr *saved, const struct output_query *query)
 {
-	json_each(holder, query->reasons->status, "holders")
-		if (json_int(holder, "token", 0) == (int64_t)saved->token)
+	view_each(holder, query->reasons->status, holders)
+		if (holder->token == (int64_t)saved->token)
 			return false;
-	json_each(record, query->records, "jobs")
-		if (json_is(record, "name", query->reasons->name) && json_object(record, "watch") &&
-			(is_of_run(saved, json_object(record, "last")) ||
-				is_unresolved(saved, query, record)))
+	view_each(record, query->records, jobs)
+		if (strcmp(record->name, query->reasons->name) == 0 && record->watched &&
+			(is_of_run(saved, &record->last) || is_unresolved(saved, query, record)))
 			return false;
 	return true;
 }
@@ -196,34 +193,30 @@ static const char *journal_command(int64_t from_ms, int64_t until_ms, int64_t ui
 
 /* Returns the uid of the run that has put a job in trouble, or -1. The record of a declared watch has only the uid of
  * the declaration's owner, so the run is then looked up in the users' own records. */
-static int64_t runner_find(const cJSON *records, const cJSON *record)
+static int64_t runner_find(const struct records *records, const struct record *record)
 {
-	const int64_t token = json_int(json_object(record, "last"), "token", 0);
+	const int64_t token = record->last.token;
 
-	if (!json_true(record, "declared"))
-		return json_int(record, "uid", -1);
-	json_each(other, records, "jobs") {
-		const cJSON *last = json_object(other, "last");
-		const bool failed = json_int(other, "failures", 0) > 0 &&
-			record_time_ms(last, "ended_ts") >=
-				record_time_ms(record, "last_success_ts");
+	if (!record->declared)
+		return record->uid;
+	view_each(other, records, jobs) {
+		const struct last_run *last = &other->last;
+		const bool failed = other->failures > 0 && last->ended_ms >= record->success_ms;
 
-		if (!json_is(other, "name", json_text(record, "name")) ||
-			json_true(other, "declared"))
+		if (strcmp(other->name, record->name) != 0 || other->declared)
 			continue;
-		if (failed_earlier(record) ? failed : json_int(last, "token", -1) == token)
-			return json_int(other, "uid", -1);
+		if (failed_earlier(record) ? failed : last->token == token)
+			return other->uid;
 	}
 	return -1;
 }
 
-static bool ran_elsewhere(const struct mount *mount, const cJSON *last)
+static bool ran_elsewhere(const struct mount *mount, const struct last_run *last)
 {
-	cJSON *cluster = cluster_read(mount);
-	const bool elsewhere = cluster && *json_text(last, "host") &&
-		!cluster_is_own_name(cluster, json_text(last, "host"));
+	struct cluster_view *cluster = cluster_read(mount);
+	const bool elsewhere = cluster && *last->host && !cluster_is_own_name(cluster, last->host);
 
-	cJSON_Delete(cluster);
+	view_free(cluster);
 	return elsewhere;
 }
 
@@ -254,34 +247,33 @@ static void host_point(const char *name, const char *host, const char *user)
 
 /* Prints hints for a run of the caller on this host whose output was not saved: that the home folder is unusable, or
  * that the journal may have the output. */
-static void absence_print(const struct output_query *query, const cJSON *record)
+static void absence_print(const struct output_query *query, const struct record *record)
 {
-	const cJSON *last = json_object(record, "last");
+	const struct last_run *last = &record->last;
 	int64_t from_ms = start_of(last);
 
 	if (failed_earlier(record))
-		from_ms = record_time_ms(record, "last_success_ts");
+		from_ms = record->success_ms;
 	if (query->homeless)
 		prose_item(LABEL,
 			"was not kept: your home folder is missing or is another user's; "
 			"set HOME to a folder of your own, for the job and here\n");
 	if (systemd_runs())
 		command_print("may be in the journal",
-			journal_command(from_ms, record_time_ms(last, "ended_ts"),
-				query->reasons->caller.uid));
+			journal_command(from_ms, last->ended_ms, query->reasons->caller.uid));
 }
 
 /* Says where to look for the output of a run whose lines the caller does not have. */
-static void place_print(const struct output_query *query, const cJSON *record)
+static void place_print(const struct output_query *query, const struct record *record)
 {
-	const cJSON *last = json_object(record, "last");
+	const struct last_run *last = &record->last;
 	const int64_t uid = runner_find(query->records, record), own = query->reasons->caller.uid;
 	char user[USER_TEXT] = "";
 
 	if (uid >= 0 && uid != own)
 		user_spell(user, uid);
 	if (ran_elsewhere(query->mount, last))
-		host_point(query->reasons->name, json_text(last, "host"), user);
+		host_point(query->reasons->name, last->host, user);
 	else if (*user)
 		user_point(query, user);
 	else if (uid == own)
@@ -289,12 +281,11 @@ static void place_print(const struct output_query *query, const cJSON *record)
 }
 
 /* Shows the saved run, which is the job's last run or an `earlier` one. */
-static void run_print(const struct output_query *query, const cJSON *record,
+static void run_print(const struct output_query *query, const struct record *record,
 	struct saved_stderr *saved, bool earlier)
 {
-	const cJSON *last = json_object(record, "last");
-	const int64_t until_ms =
-		earlier ? MAX(start_of(last), failure_ms(saved)) : record_time_ms(last, "ended_ts");
+	const struct last_run *last = &record->last;
+	const int64_t until_ms = earlier ? MAX(start_of(last), failure_ms(saved)) : last->ended_ms;
 	char began[MOMENT_TEXT];
 
 	moment_spell(began, saved->start_ms);
@@ -308,34 +299,34 @@ static void run_print(const struct output_query *query, const cJSON *record,
 }
 
 static void record_print(
-	const struct output_query *query, const cJSON *record, struct saved_stderr *saved)
+	const struct output_query *query, const struct record *record, struct saved_stderr *saved)
 {
-	const cJSON *last = json_object(record, "last");
+	const struct last_run *last = &record->last;
 
-	if (!last || json_is(last, "result", "ok"))
+	if (last->result == LAST_NONE || last->result == LAST_OK)
 		return;
 	if (saved && is_of_run(saved, last))
 		run_print(query, record, saved, false);
 	else if (saved && failed_earlier(record) && is_unresolved(saved, query, record))
 		run_print(query, record, saved, true);
-	else if (json_true(record, "trouble"))
+	else if (record->trouble)
 		place_print(query, record);
 }
 
 void why_output_print(
-	const struct mount *mount, const struct reasons *reasons, const cJSON *records)
+	const struct mount *mount, const struct reasons *reasons, const struct records *records)
 {
 	struct output_query query = {.mount = mount, .reasons = reasons, .records = records};
 	struct saved_stderr saved;
 
-	if (!cJSON_IsArray(cJSON_GetObjectItemCaseSensitive(records, "jobs")))
+	if (!records || records->loading)
 		return;
 	char *text = timed_call(saved_stderr_fetch, &query);
 	const bool found = text && saved_stderr_parse(&saved, text);
 
 	query.homeless = text && strcmp(text, HOMELESS) == 0;
 	free(text);
-	json_each(record, records, "jobs")
-		if (json_is(record, "name", reasons->name) && json_object(record, "watch"))
+	view_each(record, records, jobs)
+		if (strcmp(record->name, reasons->name) == 0 && record->watched)
 			record_print(&query, record, found ? &saved : NULL);
 }

@@ -12,13 +12,13 @@
 #include "base/duration.h"
 #include "base/str.h"
 #include "client/freeze.h"
-#include "base/json.h"
 #include "client/mount/caller.h"
 #include "client/declared.h"
 #include "client/mount/label.h"
 #include "base/output.h"
 #include "client/proc/place.h"
 #include "client/proc/process.h"
+#include "client/view/view.h"
 #include "heirs.h"
 #include "explain/named.h"
 #include "explain/obstacle.h"
@@ -57,30 +57,27 @@ static const char *capacity_text(enum role role)
 
 /* Says whom to ask, and for what. The caller's own user may have the item under another label. It does not name a host
  * that is gone, because the user can act from any host. */
-static void ask_advise(
-	struct advice *advice, const struct reasons *reasons, const cJSON *item, const char *what)
+static void ask_advise(struct advice *advice, const struct reasons *reasons,
+	const struct origin *whom, const char *what)
 {
-	const struct party whom = party_of(item);
-	const char *where = reasons_host_is_gone(reasons, item) ? "" : host_text(&whom);
+	const char *where = reasons_host_is_gone(reasons, whom) ? "" : host_text(whom);
 
-	if (caller_is_user(&reasons->caller, item))
-		advice->ask = str("ask %s%s, which runs as you, %s", whom.owner, where, what);
+	if (whom->uid == reasons->caller.uid)
+		advice->ask = str("ask %s%s, which runs as you, %s", whom->owner, where, what);
 	else
-		advice->ask =
-			str("ask %s%s %s", label_with_user(whom.owner, whom.uid).text, where, what);
+		advice->ask = str(
+			"ask %s%s %s", label_with_user(whom->owner, whom->uid).text, where, what);
 }
 
 /* Returns the effect of a forced release. It names the user, since holds of several users may have one label. */
-static const char *break_text(const char *capacity, const cJSON *holder)
+static const char *break_text(const char *capacity, const struct party *holder)
 {
-	const struct party whose = party_of(holder);
-
 	return str("%sforce-releases the hold of %s, if it is stuck", capacity,
-		label_with_user(whose.owner, whose.uid).text);
+		label_with_user(holder->by.owner, holder->by.uid).text);
 }
 
 /* Offers to end what keeps the lock in the place of its opener, if the caller may do that: the softer way. */
-static void kill_advise(struct advice *advice, const cJSON *holder, const char *capacity)
+static void kill_advise(struct advice *advice, const struct party *holder, const char *capacity)
 {
 	char name[PROCESS_COMMAND], *rest = NULL;
 	int64_t parent;
@@ -110,7 +107,8 @@ static void kill_advise(struct advice *advice, const cJSON *holder, const char *
 }
 
 /* Offers to stop the holder's container, pod or service. Unlike a break, that leaves nothing of its job running. */
-static void stop_advise(struct advice *advice, const cJSON *holder, const struct caller *caller)
+static void stop_advise(
+	struct advice *advice, const struct party *holder, const struct caller *caller)
 {
 	struct place place;
 
@@ -127,7 +125,7 @@ static void stop_advise(struct advice *advice, const cJSON *holder, const struct
 }
 
 /* Returns an effect, and the processes that the end of a hold kills. */
-static const char *victims_text(const char *does, const cJSON *holder, const char *name)
+static const char *victims_text(const char *does, const struct party *holder, const char *name)
 {
 	char list[VICTIMS_TEXT];
 
@@ -136,39 +134,37 @@ static const char *victims_text(const char *does, const cJSON *holder, const cha
 }
 
 /* The token keeps the command from breaking any other hold, also one that is granted later. */
-static void force_advise(
-	struct advice *advice, const char *does, const char *word, const cJSON *item)
+static void force_advise(struct advice *advice, const char *does, const char *word, int64_t token)
 {
-	advice_add(advice, does, "lokt unlock %s --force --token %" PRId64, word,
-		json_int(item, "token", 0));
+	advice_add(advice, does, "lokt unlock %s --force --token %" PRId64, word, token);
 }
 
 /* Returns the hold that the advice is about: the caller's own, or else one whose host is gone or has rebooted, or else the first. */
-static const cJSON *hold_choose(const struct reasons *reasons)
+static const struct party *hold_choose(const struct reasons *reasons)
 {
-	json_each(holder, reasons->status, "holders")
+	view_each(holder, reasons->status, holders)
 		if (caller_runs(&reasons->caller, holder))
 			return holder;
-	json_each(holder, reasons->status, "holders")
-		if (reasons_host_is_gone(reasons, holder) || party_of(holder).run_lost)
+	view_each(holder, reasons->status, holders)
+		if (reasons_host_is_gone(reasons, &holder->by) || holder->state == PARTY_LOST_RUN)
 			return holder;
-	return json_object(reasons->status, "holder");
+	return reasons->status->holders;
 }
 
 /* /proc does not show which of several inherited holds a process keeps. */
-static bool keepers_are_mixed(const cJSON *status)
+static bool keepers_are_mixed(const struct lock_view *status)
 {
 	int inherited = 0;
 
-	json_each(holder, status, "holders")
-		inherited += party_of(holder).inherited;
+	view_each(holder, status, holders)
+		inherited += holder->state == PARTY_INHERITED;
 	return inherited > 1;
 }
 
 static void release_advise(struct advice *advice, const struct reasons *reasons)
 {
-	const cJSON *lease = caller_lease(&reasons->caller, reasons->status);
-	const cJSON *holder = hold_choose(reasons);
+	const struct party *lease = caller_lease(&reasons->caller, reasons->status);
+	const struct party *holder = hold_choose(reasons);
 	const bool own = caller_runs(&reasons->caller, holder);
 	const char *name = reasons->name, *capacity = own ? "" : capacity_text(reasons->role);
 	const char *does = break_text(capacity, holder);
@@ -178,26 +174,26 @@ static void release_advise(struct advice *advice, const struct reasons *reasons)
 			"lokt unlock %s", named_hold_name(lease, name));
 		return;
 	}
-	if (party_of(holder).run_lost &&
-		(caller_is_user(&reasons->caller, holder) || reasons->role >= ROLE_OWNER)) {
+	if (holder->state == PARTY_LOST_RUN &&
+		(holder->by.uid == reasons->caller.uid || reasons->role >= ROLE_OWNER)) {
 		does = str(
 			"frees the lock; if %s is a copy of a machine that is cut off, the job still runs there",
-			party_of(holder).host);
-		force_advise(advice, does, name, holder);
+			holder->by.host);
+		force_advise(advice, does, name, holder->token);
 		return;
 	}
-	if (caller_is_user(&reasons->caller, holder) && reasons_host_is_gone(reasons, holder)) {
+	if (holder->by.uid == reasons->caller.uid && reasons_host_is_gone(reasons, &holder->by)) {
 		does = str(
 			"force-releases the hold; if %s is only cut off, the job may still run there",
-			party_of(holder).host);
-		force_advise(advice, does, name, holder);
+			holder->by.host);
+		force_advise(advice, does, name, holder->token);
 		return;
 	}
 	stop_advise(advice, holder, &reasons->caller);
 	if (own)
 		does = "force-releases your own hold, if its process is stuck";
 	else
-		ask_advise(advice, reasons, holder, "to release it");
+		ask_advise(advice, reasons, &holder->by, "to release it");
 	if (!own && reasons->role < ROLE_OWNER)
 		return;
 	const int64_t guard = victims_guard(holder);
@@ -209,16 +205,16 @@ static void release_advise(struct advice *advice, const struct reasons *reasons)
 			"kill %" PRId64, guard);
 	else if (!keepers_are_mixed(reasons->status))
 		kill_advise(advice, holder, capacity);
-	force_advise(advice, victims_text(does, holder, name), name, holder);
+	force_advise(advice, victims_text(does, holder, name), name, holder->token);
 }
 
 void advice_add_thaw(struct advice *advice, const struct reasons *reasons, const char *word)
 {
-	const cJSON *foreign = NULL;
+	const struct freeze_view *foreign = NULL;
 
-	freezes_each(freeze, reasons->status) {
-		const bool own = caller_is_user(&reasons->caller, freeze);
-		const bool path = word && spelling_is_path(json_text(freeze, "name"));
+	view_each(freeze, reasons->status, freezes) {
+		const bool own = freeze->by.uid == reasons->caller.uid;
+		const bool path = word && spelling_is_path(freeze->name);
 		const char *does = "lifts your freeze";
 
 		if (!own)
@@ -230,27 +226,27 @@ void advice_add_thaw(struct advice *advice, const struct reasons *reasons, const
 			foreign = freeze_later(foreign, freeze);
 	}
 	if (foreign)
-		ask_advise(advice, reasons, foreign, "to lift the freeze");
+		ask_advise(advice, reasons, &foreign->by, "to lift the freeze");
 }
 
 /* Advises how to clear a cooldown. Call it only for a free lock, since the command would also break a hold with the cooldown's
  * token. */
 static void cooldown_advise(
-	struct advice *advice, const struct reasons *reasons, const cJSON *cooldown)
+	struct advice *advice, const struct reasons *reasons, const struct cooldown_view *cooldown)
 {
-	if (caller_is_user(&reasons->caller, cooldown))
-		force_advise(advice, "clears the cooldown", reasons->name, cooldown);
+	if (cooldown->by.uid == reasons->caller.uid)
+		force_advise(advice, "clears the cooldown", reasons->name, cooldown->token);
 	else if (reasons->role >= ROLE_OWNER)
 		force_advise(advice,
 			str("%sclears another user's cooldown", capacity_text(reasons->role)),
-			reasons->name, cooldown);
+			reasons->name, cooldown->token);
 	else
-		ask_advise(advice, reasons, cooldown, "to clear the cooldown");
+		ask_advise(advice, reasons, &cooldown->by, "to clear the cooldown");
 }
 
 static void lost_advise(struct advice *advice, const struct lock_view *lock)
 {
-	if (lock->lost > 0)
+	if (lock->lost)
 		advice->warning = "end the job that lost its lock if it is stuck; other hosts do "
 				  "not wait for it";
 }
@@ -258,26 +254,26 @@ static void lost_advise(struct advice *advice, const struct lock_view *lock)
 /* Returns the label that lets the caller pass all freezes of the lock, or "". A request can ignore only one. */
 static const char *pass_find(const struct reasons *reasons, const struct lock_view *lock)
 {
-	freezes_each(freeze, lock->json)
-		if (!json_is(freeze, "label", lock->freeze.label) ||
+	view_each(freeze, lock, freezes)
+		if (strcmp(freeze->label, lock->freeze->label) != 0 ||
 			rights_to_freeze(&reasons->caller, reasons->role, freeze) < FREEZE_PASS)
 			return "";
-	return lock->freeze.label;
+	return lock->freeze ? lock->freeze->label : "";
 }
 
 /* Says whether a command under the lock would be a run of a watched job, since its success would then end a failure. */
 static const char *watch_clause(const struct reasons *reasons)
 {
-	const cJSON *job = reasons->job;
+	const struct record *job = reasons->job;
 	bool lost = false; /* no success ends the trouble while a lost run has the lock */
 
-	if (!json_object(job, "watch"))
+	if (!job->watched)
 		return "";
 	if (!reasons->counts)
 		return "; is no run of the watched job";
-	json_each(holder, reasons->status, "holders")
-		lost |= party_of(holder).run_lost;
-	if (json_true(job, "trouble") && !lost)
+	view_each(holder, reasons->status, holders)
+		lost |= holder->state == PARTY_LOST_RUN;
+	if (job->trouble && !lost)
 		return "; is recorded as a run of the watched job, so a success ends the trouble";
 	return "; is recorded as a run of the watched job";
 }
@@ -296,35 +292,34 @@ static void guard_advise(
  * time, because it would be no run of the job without that, and another time would change the watch. */
 static void repeat_advise(struct advice *advice, const struct reasons *reasons)
 {
-	const cJSON *watch = json_object(reasons->job, "watch");
+	const struct record *job = reasons->job;
 
-	if (watch && !reasons->counts &&
-		(json_true(reasons->job, "trouble") || json_object(watch, "acked")))
+	if (job->watched && !reasons->counts && (job->trouble || job->watch.acked))
 		advice_add(advice,
 			"repeats the job, and a success ends its trouble; add the job's other locks and flags",
 			"lokt guard %s --overdue-after %s -- COMMAND", reasons->name,
-			duration_argument(json_int(watch, "overdue_ms", 0)));
+			duration_argument(job->watch.overdue_ms));
 }
 
 static void take_advise(
 	struct advice *advice, const struct reasons *reasons, const struct lock_view *lock)
 {
-	const struct party *holder = &lock->holder;
+	const struct party *holder = lock->holder;
 	const char *slots = str_if(holder->slots > 1, " --slots %" PRId64, holder->slots);
 	const char *pass = pass_find(reasons, lock);
-	const bool open = holder->json && !lock->freeze.json && lock->ahead == 0;
+	const bool open = lock->holders && !lock->freeze && lock->ahead == 0;
 
-	if (!holder->json && !lock->freeze.json)
+	if (!lock->holders && !lock->freeze)
 		repeat_advise(advice, reasons);
 	if (open && holder->shared)
 		guard_advise(advice, reasons, "shares it with its holders at once", " --shared");
 	if (open && holder->slots > lock->used)
 		guard_advise(advice, reasons, "takes a free slot at once", slots);
-	else if (lock->freeze.json)
+	else if (lock->freeze)
 		guard_advise(advice, reasons,
 			"waits for the thaw and its turn; --timeout DUR limits the wait",
 			str("%s --wait", slots));
-	else if (holder->json || lock->ahead > 0 || lock->lost > 0)
+	else if (lock->holders || lock->ahead > 0 || lock->lost)
 		guard_advise(advice, reasons, "waits for its turn; --timeout DUR limits the wait",
 			slots);
 	else
@@ -337,7 +332,7 @@ static void take_advise(
 /* Does what take_advise() does, for a pool with named slots or a slot, unless that is frozen. */
 static void slot_advise(struct advice *advice, const struct reasons *reasons)
 {
-	const cJSON *status = reasons->status;
+	const struct lock_view *status = reasons->status;
 
 	if (named_is_free(status)) {
 		repeat_advise(advice, reasons);
@@ -345,7 +340,7 @@ static void slot_advise(struct advice *advice, const struct reasons *reasons)
 			named_is_pool(status) ? "takes a free slot at once"
 					      : "takes it and runs the command",
 			"");
-	} else if (json_is(status, "out", "undeclared") ||
+	} else if (status->out == SLOT_UNDECLARED ||
 		(named_is_pool(status) && named_count(status).in_service == 0)) {
 		guard_advise(advice, reasons,
 			"waits for a slot in service; --timeout DUR limits the wait", " --wait");
@@ -358,42 +353,42 @@ static void slot_advise(struct advice *advice, const struct reasons *reasons)
 /* Says how to put slots into service. Who may lift a slot's freeze is only in the slot's own status. */
 static void service_advise(struct advice *advice, const struct reasons *reasons)
 {
-	const cJSON *status = reasons->status, *pool = named_pool(status);
+	const struct lock_view *status = reasons->status, *pool = named_pool(status);
 	const bool admin = reasons->role == ROLE_ADMIN;
 	int shown = 0;
 
-	if (admin && pool && *json_text(status, "out") && !json_is(status, "out", "frozen"))
+	if (admin && pool && status->out != SLOT_IN_SERVICE && status->out != SLOT_FROZEN)
 		advice_add(advice, "for an admin: puts it into the pool's service", "%s",
 			named_declare_command(pool, reasons->name));
-	json_each(slot, status, "slot_states")
-		if (*json_text(slot, "out") && !json_is(slot, "out", "undeclared") &&
+	view_each(slot, status, slots)
+		if (slot->out != SLOT_IN_SERVICE && slot->out != SLOT_UNDECLARED &&
 			shown++ < SLOTS_ADVISED)
 			advice_add(advice, "shows how to put that slot into service",
-				"lokt why %s.%s", reasons->name, json_text(slot, "name"));
+				"lokt why %s.%s", reasons->name, slot->name);
 }
 
 void advice_find(struct advice *advice, const struct reasons *reasons)
 {
-	const struct lock_view lock = lock_of(reasons->status);
-	const bool named = named_pool(lock.json);
+	const struct lock_view *lock = reasons->status;
+	const bool named = named_pool(lock);
 
 	*advice = (struct advice){0};
-	lost_advise(advice, &lock);
-	if (reasons->role != ROLE_STRANGER && named && !lock.freeze.json)
+	lost_advise(advice, lock);
+	if (reasons->role != ROLE_STRANGER && named && !lock->freeze)
 		slot_advise(advice, reasons);
 	else if (reasons->role != ROLE_STRANGER)
-		take_advise(advice, reasons, &lock);
+		take_advise(advice, reasons, lock);
 	service_advise(advice, reasons);
-	if (lock.cooldown && !lock.holder.json)
-		cooldown_advise(advice, reasons, lock.cooldown);
-	if (lock.holder.json || lock.freeze.json)
-		advice_add(advice, "follows its events", "lokt audit --tail --name %s", lock.name);
-	if (lock.holder.json && !(named && named_is_free(lock.json)))
+	if (lock->cooldown && !lock->holders)
+		cooldown_advise(advice, reasons, lock->cooldown);
+	if (lock->holders || lock->freeze)
+		advice_add(advice, "follows its events", "lokt audit --tail --name %s", lock->name);
+	if (lock->holders && !(named && named_is_free(lock)))
 		release_advise(advice, reasons);
-	advice_add_thaw(advice, reasons, lock.name);
+	advice_add_thaw(advice, reasons, lock->name);
 	if (reasons->role == ROLE_STRANGER)
 		advice->ask = str("you may not take it; ask%s or an admin for the right",
-			declared_owner_clause(lock.declared).text + strlen(","));
+			declared_owner_clause(lock->declared).text + strlen(","));
 }
 
 /* Returns true if the caller may remove the file. Ordinary file permissions apply, so admins= does not count. It assumes a
@@ -403,15 +398,14 @@ static bool may_remove(const struct reasons *reasons, const char *path)
 	const char *folder = str("%.*s", (int)(strrchr(path, '/') - path), path);
 	struct stat st;
 
-	return reasons->caller.uid == 0 ||
-		caller_is_user(&reasons->caller, json_object(reasons->status, "file")) ||
+	return reasons->caller.uid == 0 || reasons->status->file.by.uid == reasons->caller.uid ||
 		(stat(folder, &st) == 0 && st.st_uid == geteuid());
 }
 
 /* Offers to remove a stale file. rmdir(1) fails if a folder has got other files meanwhile. */
 static void remove_advise(struct advice *advice, const struct reasons *reasons, const char *word)
 {
-	const cJSON *file = json_object(reasons->status, "file");
+	const struct file_view *file = &reasons->status->file;
 	const char *does = "removes the stale lock";
 	char inner[WORD_QUOTED];
 
@@ -419,62 +413,60 @@ static void remove_advise(struct advice *advice, const struct reasons *reasons, 
 	if (*inner)
 		advice_add(advice, does, "rm %s/%s && rmdir %s", word, inner, word);
 	else
-		advice_add(advice, does, "%s %s", json_is(file, "type", "folder") ? "rmdir" : "rm",
-			word);
+		advice_add(advice, does, "%s %s",
+			strcmp(file->type, "folder") == 0 ? "rmdir" : "rm", word);
 }
 
 static void flock_advise(struct advice *advice, const struct lock_view *lock, const char *word)
 {
-	const cJSON *file = json_object(lock->json, "file");
-	const bool queued = lock->freeze.json || lock->waiters > 0 || lock->lost > 0;
+	const bool queued = lock->freeze || lock->nwaiters > 0 || lock->lost;
 
-	if (file && !json_is(file, "type", "file"))
+	if (lock->file.exists && strcmp(lock->file.type, "file") != 0)
 		return;
-	if (lock->holder.shared && !queued)
+	if (lock->holder->shared && !queued)
 		advice_add(
 			advice, "shares it with its holders at once", "flock -s %s COMMAND", word);
 	advice_add(advice,
-		lock->holder.json || queued ? "waits for its turn; -w SECONDS limits the wait"
-					    : "locks it and runs the command",
+		lock->holders || queued ? "waits for its turn; -w SECONDS limits the wait"
+					: "locks it and runs the command",
 		"flock %s COMMAND", word);
 }
 
-static void break_advise(
-	struct advice *advice, const struct reasons *reasons, const cJSON *holder, const char *word)
+static void break_advise(struct advice *advice, const struct reasons *reasons,
+	const struct party *holder, const char *word)
 {
-	const bool own = caller_is_user(&reasons->caller, holder);
+	const bool own = holder->by.uid == reasons->caller.uid;
 	const char *capacity = own ? "" : capacity_text(reasons->role);
 
 	stop_advise(advice, holder, &reasons->caller);
 	if (!own)
-		ask_advise(advice, reasons, holder, "to release it");
+		ask_advise(advice, reasons, &holder->by, "to release it");
 	if (!own && reasons->role != ROLE_ADMIN)
 		return;
 	kill_advise(advice, holder, capacity);
-	force_advise(advice, break_text(capacity, holder), word, holder);
+	force_advise(advice, break_text(capacity, holder), word, holder->token);
 }
 
 void advice_find_file(struct advice *advice, const struct reasons *reasons, const char *path)
 {
-	const struct lock_view lock = lock_of(reasons->status);
-	const cJSON *removed = cJSON_GetObjectItemCaseSensitive(lock.json, "removed");
-	const cJSON *former = json_object(cJSON_GetArrayItem(removed, 0), "holder");
+	const struct lock_view *lock = reasons->status;
+	const struct party *former = lock->removed ? lock->removed->holders : nullptr;
 	const bool stale = reasons->lockfile.use == USE_STALE;
 	char word[WORD_QUOTED];
 
 	*advice = (struct advice){0};
 	word_quote(word, path);
-	lost_advise(advice, &lock);
+	lost_advise(advice, lock);
 	if (stale && may_remove(reasons, path))
 		remove_advise(advice, reasons, word);
 	else if (stale)
 		advice->ask = "ask its owner or an admin to remove it";
-	else if (lockfile_blocks(&reasons->lockfile) && lock.lost == 0)
+	else if (lockfile_blocks(&reasons->lockfile) && !lock->lost)
 		advice->ask = "leave it in place while its program may be running";
 	else if (!former) /* a new lock would not wait for that holder */
-		flock_advise(advice, &lock, word);
+		flock_advise(advice, lock, word);
 	advice_add(advice, "follows its events", "lokt audit --tail --name %s", word);
-	if (lock.holder.json || former)
-		break_advise(advice, reasons, lock.holder.json ? lock.holder.json : former, word);
+	if (lock->holders || former)
+		break_advise(advice, reasons, lock->holders ? lock->holders : former, word);
 	advice_add_thaw(advice, reasons, word);
 }

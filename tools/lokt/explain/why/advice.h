@@ -4,8 +4,6 @@
 
 #include <stddef.h>
 
-#include <cjson/cJSON.h>
-
 struct reasons;
 
 #define ADVICE_MAX 32 /* each freeze has a line */
@@ -38,8 +36,5 @@ void advice_add(struct advice *advice, const char *does, const char *format, ...
 
 /* Prints the lines under the heading "What you can do". */
 void advice_print(const struct advice *advice);
-
-/* Adds the commands to an object as its member "advice", and prints that. */
-void advice_print_json(const struct advice *advice, cJSON *object);
 
 #endif

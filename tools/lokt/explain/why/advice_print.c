@@ -1,4 +1,4 @@
-/* Prints the commands that lokt suggests for a blocked lock, as text or as JSON. See advice.h. */
+/* Prints the commands that lokt suggests for a blocked lock. See advice.h. */
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -44,16 +44,4 @@ void advice_print(const struct advice *advice)
 		prose_item("  ", "%s\n", advice->warning);
 	if (advice->ask)
 		prose_item("  ", "%s\n", advice->ask);
-}
-
-void advice_print_json(const struct advice *advice, cJSON *object)
-{
-	cJSON *commands = cJSON_AddArrayToObject(object, "advice");
-
-	for (size_t i = 0; i < advice->count; i++)
-		cJSON_AddItemToArray(commands, cJSON_CreateString(advice->lines[i].command));
-	char *text = json_format(object);
-
-	puts(text ? text : "{}");
-	cJSON_free(text);
 }

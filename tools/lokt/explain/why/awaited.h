@@ -5,8 +5,7 @@
 
 #include <stdbool.h>
 
-#include <cjson/cJSON.h>
-
+#include "client/view/view.h"
 #include "core/base/spec.h"
 
 struct mount;
@@ -14,6 +13,7 @@ struct mount;
 /* Finds the lock for which a holder's job is waiting, as in `lokt guard a -- lokt guard b -- COMMAND`. Writes that lock's
  * name and returns true, or returns false if there is none. It works only for a `lokt guard` on this host whose command is
  * itself lokt. For a group of locks (a+b) it writes the first name that is not free. */
-bool awaited_find(char name[NAME_MAX_LEN + 1], const struct mount *mount, const cJSON *holder);
+bool awaited_find(
+	char name[NAME_MAX_LEN + 1], const struct mount *mount, const struct party *holder);
 
 #endif

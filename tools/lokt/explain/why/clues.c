@@ -12,10 +12,9 @@
 #include <unistd.h>
 
 #include "client/cluster.h"
-#include "client/proc/holder.h"
-#include "base/json.h"
 #include "client/proc/process.h"
 #include "client/mount/target.h"
+#include "client/view/view.h"
 
 #define DIGITS "0123456789"
 #define PID_LIMIT 4194304 /* see pid_max in proc(5) */
@@ -26,11 +25,11 @@
 
 /* Returns true if the daemon's pid in `status` is a loktfs process in the caller's /proc. The caller then sees the same
  * pids as the daemon. */
-static bool sees_daemon(const cJSON *status)
+static bool sees_daemon(const struct lock_view *status)
 {
 	char command[PROCESS_COMMAND];
 
-	process_command(json_int(json_object(status, "daemon"), "pid", 0), command);
+	process_command(status->daemon_pid, command);
 	return strstr(command, "loktfs");
 }
 
@@ -44,40 +43,39 @@ static bool began_after(int64_t pid, time_t changed)
 }
 
 /* Returns true if another host has made or changed the file. Its pids are then not looked up here. */
-static bool is_foreign(const cJSON *file)
+static bool is_foreign(const struct file_view *file)
 {
-	return host_is_remote(file) || *json_text(file, "written_on");
+	return file->by.remote || *file->written_on;
 }
 
 /* Returns the file's creator, or the process for which it was made, if that still runs and is visible. Returns 0 otherwise. */
-static int64_t writer_find(const cJSON *file)
+static int64_t writer_find(const struct file_view *file)
 {
-	const int64_t creator = json_int(file, "pid", 0), patron = json_int(file, "for_pid", 0);
+	const int64_t creator = file->by.pid, patron = file->for_pid;
 
-	if (creator > 0 && process_start_ns(creator) == json_int(file, "pid_start_ns", -1))
+	if (creator > 0 && process_start_ns(creator) == file->start_ns)
 		return creator;
-	return patron > 0 && process_start_ns(patron) == json_int(file, "for_start_ns", -1) ? patron
-											    : 0;
+	return patron > 0 && process_start_ns(patron) == file->for_start_ns ? patron : 0;
 }
 
 /* Returns true if the running process `pid` may match the number in the file only by coincidence: it is pid 1 or began
  * long before the file's creator, and the file was made neither by it nor for it. The file's writer is gone, and may
  * have run in a container. On the host, a container's low pids belong to processes that began at boot. */
-static bool may_be_namesake(int64_t pid, const cJSON *file)
+static bool may_be_namesake(int64_t pid, const struct file_view *file)
 {
 	const int64_t start_ns = process_start_ns(pid);
-	const int64_t creator_ns = json_int(file, "pid_start_ns", 0);
+	const int64_t creator_ns = file->start_ns;
 
-	if (start_ns == creator_ns || start_ns == json_int(file, "for_start_ns", -1))
+	if (start_ns == creator_ns || start_ns == file->for_start_ns)
 		return false;
 	return pid == 1 || (start_ns > 0 && start_ns < creator_ns - PROMPT_NS);
 }
 
 /* Returns whether the process that the lock file names (clues::pid) still runs. The pid is looked up in the pid
  * namespace of the file's writer, and clues::outer is set to its number in the caller's namespace. */
-static enum life life_find(struct clues *clues, const cJSON *status, time_t changed)
+static enum life life_find(struct clues *clues, const struct lock_view *status, time_t changed)
 {
-	const cJSON *file = json_object(status, "file");
+	const struct file_view *file = &status->file;
 	const int64_t writer = writer_find(file);
 	const bool nested = writer && process_is_nested(writer);
 	const int64_t pid = clues->outer = nested ? process_beside(writer, clues->pid) : clues->pid;
@@ -90,10 +88,10 @@ static enum life life_find(struct clues *clues, const cJSON *status, time_t chan
 		return LIFE_UNKNOWN;
 	if (process_runs(pid))
 		return began_after(pid, changed) ? LIFE_REUSED : LIFE_ALIVE;
-	if ((pid == json_int(file, "pid", 0) && json_is(file, "pid_status", "dead")) ||
-		(pid == json_int(file, "for_pid", 0) && json_is(file, "for_status", "dead")))
+	if ((pid == file->by.pid && strcmp(file->pid_status, "dead") == 0) ||
+		(pid == file->for_pid && strcmp(file->for_status, "dead") == 0))
 		return LIFE_DEAD;
-	if (host_of(file)) /* any host may have written it */
+	if (*file->by.host) /* any host may have written it */
 		return LIFE_UNKNOWN;
 	return sees_daemon(status) && !process_runs_nested(pid) ? LIFE_DEAD : LIFE_UNKNOWN;
 }
@@ -102,7 +100,7 @@ static enum life life_find(struct clues *clues, const cJSON *status, time_t chan
  * such as host:1234 or {"pid":1234}, it guesses the first number from PID_RESERVED up that is the pid of some other
  * running process. Failing that, it takes a number that is the pid of the file's creator, or of the process for which
  * the file was made. */
-static void pid_find(struct clues *clues, const char *text, const cJSON *file)
+static void pid_find(struct clues *clues, const char *text, const struct file_view *file)
 {
 	char *end;
 	int64_t number = strtoll(text, &end, 10);
@@ -113,8 +111,8 @@ static void pid_find(struct clues *clues, const char *text, const cJSON *file)
 	}
 	for (; (text = strpbrk(text, DIGITS)); text = end) {
 		number = strtoll(text, &end, 10);
-		if (number == json_int(file, "pid", -1) ||
-			number == json_int(file, "for_pid", -1)) {
+		if ((file->exists && number == file->by.pid) ||
+			(file->for_pid && number == file->for_pid)) {
 			clues->pid = number;
 		} else if (number >= PID_RESERVED && number <= PID_LIMIT && !is_foreign(file) &&
 			process_runs(number)) {
@@ -137,7 +135,7 @@ static int text_open(const char *path)
 }
 
 /* Fills in `clues` from the beginning of a file, or from the target of a symbolic link. */
-static void text_read(struct clues *clues, const char *path, const cJSON *status)
+static void text_read(struct clues *clues, const char *path, const struct lock_view *status)
 {
 	char text[1024];
 	struct stat st;
@@ -151,7 +149,7 @@ static void text_read(struct clues *clues, const char *path, const cJSON *status
 	} else {
 		text[len] = '\0';
 		clues->empty = len == 0;
-		pid_find(clues, text, json_object(status, "file"));
+		pid_find(clues, text, &status->file);
 		if (clues->pid)
 			clues->life = life_find(clues, status, st.st_ctime);
 	}
@@ -163,19 +161,20 @@ static void text_read(struct clues *clues, const char *path, const cJSON *status
 static bool is_unused(const struct mount *mount, const char *path)
 {
 	char name[SPELLING_ROOM];
-	cJSON *status = spelling_of_lock(name, path + strlen(mount->root) + 1)
-		? mount_status(mount, name)
+	struct lock_view *status = spelling_of_lock(name, path + strlen(mount->root) + 1)
+		? lock_status(mount, name)
 		: NULL;
-	const bool unused = json_int(json_object(status, "file"), "opens", 1) == 0 &&
-		!json_object(status, "holder");
+	const bool unused =
+		status && status->file.exists && status->file.opens == 0 && !status->holders;
 
-	cJSON_Delete(status);
+	view_free(status);
 	return unused;
 }
 
 /* Fills in `clues` for a folder that is used as a lock. Such a folder often has a PID file, so this reads the first
  * file in it whose name contains "pid". */
-static void folder_read(struct clues *clues, const struct target *target, const cJSON *status)
+static void folder_read(
+	struct clues *clues, const struct target *target, const struct lock_view *status)
 {
 	char path[PATH_MAX + NAME_MAX + 1];
 	DIR *dir = opendir(target->path);
@@ -200,14 +199,14 @@ static void folder_read(struct clues *clues, const struct target *target, const 
 	clues->crowded |= !clues->pid;
 }
 
-void clues_find(struct clues *clues, const struct target *target, const cJSON *status)
+void clues_find(struct clues *clues, const struct target *target, const struct lock_view *status)
 {
 	struct stat st;
 
 	*clues = (struct clues){0};
 	if (lstat(target->path, &st) == 0)
 		clues->touched_ms = (int64_t)st.st_mtime * 1000 + st.st_mtim.tv_nsec / 1000000;
-	if (json_is(json_object(status, "file"), "type", "folder"))
+	if (strcmp(status->file.type, "folder") == 0)
 		folder_read(clues, target, status);
 	else
 		text_read(clues, target->path, status);

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include <cjson/cJSON.h>
+#include "client/view/view.h"
 
 struct target;
 
@@ -41,6 +41,6 @@ struct clues {
 
 /* Fills in `clues` by reading the lock file at target::path, which may also be a folder or a symbolic link. `status` is
  * from target_status(). */
-void clues_find(struct clues *clues, const struct target *target, const cJSON *status);
+void clues_find(struct clues *clues, const struct target *target, const struct lock_view *status);
 
 #endif

@@ -5,22 +5,22 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "base/json.h"
 #include "base/output.h"
 #include "base/processes.h"
 #include "client/proc/process.h"
+#include "client/view/view.h"
 
-static bool pids_have(const cJSON *pids, int64_t pid)
+static bool pids_have(const struct number_item *pids, int64_t pid)
 {
-	json_each_in(item, pids)
-		if (item->valuedouble == (double)pid)
+	view_each_in(item, pids)
+		if (item->value == pid)
 			return true;
 	return false;
 }
 
 /* Returns true if `pid` or one of its ancestors is a guard that is listed in `keepers`, the pids that have inherited
  * the hold. */
-static bool is_guarded(const cJSON *keepers, int64_t pid)
+static bool is_guarded(const struct number_item *keepers, int64_t pid)
 {
 	for (; pid > 1; pid = process_parent(pid))
 		if (pids_have(keepers, pid) && process_is_guard(pid))
@@ -31,7 +31,7 @@ static bool is_guarded(const cJSON *keepers, int64_t pid)
 /* Returns a process in `keepers` whose child would survive the kill command, or 0. A child survives if it has not
  * inherited the lock's descriptor, and has no guard above it that would end it. For example, Python and Node do not
  * pass the descriptor on to their children. */
-static int64_t parent_find(const cJSON *keepers)
+static int64_t parent_find(const struct number_item *keepers)
 {
 	processes_each(process) {
 		const int64_t pid = process.pid, parent = process_parent(pid);
@@ -46,17 +46,16 @@ static int64_t parent_find(const cJSON *keepers)
 
 /* Returns "kill PID…" for `keepers`, without the processes that a guard among them will end. Returns NULL if none is
  * left, or the caller may not signal them all. The caller frees the result. */
-static char *kill_spell(const cJSON *keepers)
+static char *kill_spell(const struct number_item *keepers)
 {
-	const size_t room =
-		sizeof("kill") + sizeof(" 2147483647") * (size_t)cJSON_GetArraySize(keepers);
+	const size_t room = sizeof("kill") + sizeof(" 2147483647") * (size_t)view_count(keepers);
 	char *command = calloc(1, room);
 	bool allowed = true;
 
 	if (!command)
 		return NULL;
-	json_each_in(keeper, keepers) {
-		const pid_t pid = keeper->valueint;
+	view_each_in(keeper, keepers) {
+		const pid_t pid = (pid_t)keeper->value;
 
 		if (pid == getpid() || !process_runs(pid) ||
 			is_guarded(keepers, process_parent(pid)))
@@ -70,16 +69,14 @@ static char *kill_spell(const cJSON *keepers)
 	return NULL;
 }
 
-char *heirs_kill_command(const cJSON *holder, int64_t *parent)
+char *heirs_kill_command(const struct party *holder, int64_t *parent)
 {
-	const int orphan = (int)json_int(holder, "kept_by", 0);
-	cJSON *keepers = orphan > 0
-		? cJSON_CreateIntArray(&orphan, 1)
-		: cJSON_Duplicate(cJSON_GetObjectItemCaseSensitive(holder, "keepers"), true);
+	const struct number_item adopter = {.value = holder->kept_by};
+	const struct number_item *keepers = holder->kept_by > 0 ? &adopter : holder->keepers;
 	char *command = kill_spell(keepers);
 
 	*parent = command ? parent_find(keepers) : 0;
-	cJSON_Delete(keepers);
+
 	if (!*parent)
 		return command;
 	free(command);

@@ -4,11 +4,11 @@
 
 #include <stdint.h>
 
-#include <cjson/cJSON.h>
+#include "client/view/view.h"
 
 /* Returns a command "kill PID…" for the processes that have inherited a hold. The caller frees it. Returns NULL if there are
  * no such processes, or the caller may not kill them all. Also returns NULL if one of them has a child that would keep
  * running without the lock. `*parent` is then the pid of that child's parent, and otherwise 0. */
-char *heirs_kill_command(const cJSON *holder, int64_t *parent);
+char *heirs_kill_command(const struct party *holder, int64_t *parent);
 
 #endif

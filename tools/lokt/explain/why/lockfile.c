@@ -9,9 +9,7 @@
 #include <string.h>
 
 #include "client/cluster.h"
-#include "client/proc/holder.h"
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/prose.h"
 #include "client/proc/keeper.h"
 #include "base/moment.h"
@@ -19,6 +17,7 @@
 #include "client/proc/process.h"
 #include "client/mount/target.h"
 #include "base/user.h"
+#include "client/view/view.h"
 
 #define MINUTE_MS 60000
 #define OPENERS_SHOWN 5
@@ -56,13 +55,12 @@ static bool is_named_as_lock(const char *path)
 /* Returns true if the file looks like a lock file, or cannot be read. Data must never be reported as stale, so being
  * empty or containing just any pid is enough only in run/. In files/, a number may be a counter, and an empty file a
  * marker. */
-static bool is_lock_file(const struct clues *clues, const struct target *target, const cJSON *file)
+static bool is_lock_file(
+	const struct clues *clues, const struct target *target, const struct file_view *file)
 {
 	if (clues->error || is_named_as_lock(target->path))
 		return true;
-	if (clues->pid &&
-		(clues->pid == json_int(file, "pid", 0) ||
-			clues->pid == json_int(file, "for_pid", 0)))
+	if (clues->pid && (clues->pid == file->by.pid || clues->pid == file->for_pid))
 		return true;
 	return strncmp(target->name, "run", 3) == 0 && (clues->empty || clues->pid);
 }
@@ -70,19 +68,19 @@ static bool is_lock_file(const struct clues *clues, const struct target *target,
 /* Sets the verdict and returns true if a process that is connected with the file still runs: one that has it open, the
  * one whose pid it contains, its creator, or the one for which it was made. The verdict is USE_LIVE, or USE_UNKNOWN if
  * nobody has the file open and the pid in it has ended. */
-static bool live_judge(struct lockfile *lockfile, const cJSON *file)
+static bool live_judge(struct lockfile *lockfile, const struct file_view *file)
 {
 	const struct clues *clues = &lockfile->clues;
-	const bool creator = json_is(file, "pid_status", "alive");
-	const int64_t pid = json_int(file, creator ? "pid" : "for_pid", 0);
+	const bool creator = strcmp(file->pid_status, "alive") == 0;
+	const int64_t pid = creator ? file->by.pid : file->for_pid;
 	const char *role = creator ? "which made it" : "for which it was made";
 
 	if (clues->life == LIFE_ALIVE && !clues->guessed)
 		return decide(lockfile, USE_LIVE, "it names pid %" PRId64 ", which is running",
 			clues->pid);
-	if (json_int(file, "opens", 0) > 0)
+	if (file->opens > 0)
 		return decide(lockfile, USE_LIVE, "a process has it open");
-	if (!creator && !json_is(file, "for_status", "alive"))
+	if (!creator && strcmp(file->for_status, "alive") != 0)
 		return false;
 	if (clues->life == LIFE_DEAD)
 		return decide(lockfile, USE_UNKNOWN,
@@ -93,22 +91,23 @@ static bool live_judge(struct lockfile *lockfile, const cJSON *file)
 
 /* If the lock file's process may still run but cannot be checked from here, sets the verdict to USE_UNKNOWN, with the
  * reason, and returns true. */
-static bool doubt_judge(struct lockfile *lockfile, const struct mount *mount, const cJSON *file)
+static bool doubt_judge(
+	struct lockfile *lockfile, const struct mount *mount, const struct file_view *file)
 {
 	const struct clues *clues = &lockfile->clues;
 
 	if (clues->error)
 		return decide(
 			lockfile, USE_UNKNOWN, "it cannot be read: %s", strerror(clues->error));
-	if (*json_text(file, "written_on"))
+	if (*file->written_on)
 		return decide(lockfile, USE_UNKNOWN,
 			"it was made on %s and changed on %s; check its process there",
-			host_of(file), json_text(file, "written_on"));
-	if (host_is_remote(file))
+			file->by.host, file->written_on);
+	if (file->by.remote)
 		return decide(lockfile, USE_UNKNOWN,
 			"it was made on %s, whose processes cannot be checked from here; %s",
-			host_of(file),
-			host_has_left(mount, file)
+			file->by.host,
+			host_has_left(mount, &file->by)
 				? "that host is gone, so remove the file if its program has ended"
 				: "run lokt why there");
 	if (clues->guessed)
@@ -120,8 +119,8 @@ static bool doubt_judge(struct lockfile *lockfile, const struct mount *mount, co
 			clues->pid);
 	if (clues->pid && clues->life == LIFE_UNKNOWN)
 		return decide(lockfile, USE_UNKNOWN, "pid %" PRId64 " in it may be of another %s",
-			clues->pid, host_of(file) ? "host" : "pid namespace");
-	if (!json_is(file, "pid_status", "dead") || json_is(file, "for_status", "unknown"))
+			clues->pid, *file->by.host ? "host" : "pid namespace");
+	if (strcmp(file->pid_status, "dead") != 0 || strcmp(file->for_status, "unknown") == 0)
 		return decide(
 			lockfile, USE_UNKNOWN, "the daemon cannot see the process that made it");
 	if (clues->crowded)
@@ -131,10 +130,10 @@ static bool doubt_judge(struct lockfile *lockfile, const struct mount *mount, co
 
 /* If the file changed too recently to be called stale, sets the verdict to USE_UNKNOWN and returns true. Some programs
  * have another process touch their lock file now and then to show that it is in use. */
-static bool recent_judge(struct lockfile *lockfile, const cJSON *file)
+static bool recent_judge(struct lockfile *lockfile, const struct file_view *file)
 {
 	const int64_t age = moment_now_ms() - lockfile->clues.touched_ms;
-	const bool touched = moment_age_ms(json_text(file, "created_ts")) - age > MINUTE_MS / 6;
+	const bool touched = moment_age_ms(file->created_ts) - age > MINUTE_MS / 6;
 	const int64_t quiet = MINUTE_MS * (touched ? 5 : lockfile->clues.pid ? 0 : 1);
 	char left[DURATION_TEXT];
 
@@ -145,20 +144,20 @@ static bool recent_judge(struct lockfile *lockfile, const cJSON *file)
 		"its creator has ended, but it was touched recently; ask again in %s", left);
 }
 
-static bool file_judge(
-	struct lockfile *lockfile, const struct target *target, const cJSON *status, enum past past)
+static bool file_judge(struct lockfile *lockfile, const struct target *target,
+	const struct lock_view *status, enum past past)
 {
-	const cJSON *file = json_object(status, "file");
+	const struct file_view *file = &status->file;
 	const struct clues *clues = &lockfile->clues;
 
-	if (json_object(status, "holder"))
+	if (status->holders)
 		return decide(lockfile, USE_LOCKED, "a process holds its lock");
-	if (json_count(status, "lost_locks") > 0)
+	if (status->lost)
 		return decide(
 			lockfile, USE_LIVE, "a job on this host still runs under a lost lock");
-	if ((clues->error == ENOENT || clues->error == ENOTDIR) && !file)
+	if ((clues->error == ENOENT || clues->error == ENOTDIR) && !file->exists)
 		return decide(lockfile, USE_FREE, "there is no such file");
-	if (past == PAST_LOCKED || json_count(status, "waiters") > 0)
+	if (past == PAST_LOCKED || status->nwaiters > 0)
 		return decide(lockfile, USE_FREE,
 			"programs lock it with flock or fcntl, so the file can stay");
 	if (!is_lock_file(clues, target, file))
@@ -170,31 +169,27 @@ static bool file_judge(
 	if (clues->pid)
 		return decide(lockfile, USE_STALE, "it names pid %" PRId64 ", which has ended",
 			clues->pid);
-	if (past == PAST_UNKNOWN && json_is(file, "type", "file"))
+	if (past == PAST_UNKNOWN && strcmp(file->type, "file") == 0)
 		return decide(lockfile, USE_FREE,
 			"it is not locked; it is stale only if a program takes its existence for the lock");
 	return decide(
 		lockfile, USE_STALE, "the process that made it has ended, and none has it open");
 }
 
-void lockfile_judge(
-	struct lockfile *lockfile, const struct target *target, cJSON *status, enum past past)
+void lockfile_judge(struct lockfile *lockfile, const struct target *target,
+	struct lock_view *status, enum past past)
 {
-	static const char *const uses[] = {"free", "locked", "live", "unknown", "stale"};
-	static const char *const lives[] = {"unknown", "alive", "reused", "dead"};
-	cJSON *file = cJSON_GetObjectItemCaseSensitive(status, "file");
-
 	clues_find(&lockfile->clues, target, status);
 	file_judge(lockfile, target, status, past);
-	cJSON_AddStringToObject(status, "verdict", uses[lockfile->use]);
-	cJSON_AddStringToObject(status, "because", lockfile->because);
-	if (json_int(file, "opens", 0) > 0)
-		cJSON_AddItemToObject(
-			file, "open_by", openers_find(target->mount.root, target->path));
-	if (cJSON_IsObject(file) && lockfile->clues.pid && !lockfile->clues.guessed) {
-		cJSON_AddNumberToObject(file, "named_pid", (double)lockfile->clues.pid);
-		cJSON_AddStringToObject(file, "named_status", lives[lockfile->clues.life]);
-	}
+	if (status->file.opens > 0)
+		openers_find(target->mount.root, target->path, status);
+}
+
+const char *life_word(enum life life)
+{
+	static const char *const words[] = {"unknown", "alive", "reused", "dead"};
+
+	return words[life];
 }
 
 bool lockfile_blocks(const struct lockfile *lockfile)
@@ -202,13 +197,13 @@ bool lockfile_blocks(const struct lockfile *lockfile)
 	return lockfile->use != USE_FREE && lockfile->use != USE_LOCKED;
 }
 
-/* Prints a process as "pid 4123 (running: backup.sh)". Unless `start_ns` is 0, the command is shown only if the process
+/* Prints a process as "pid 4123 (running: backup.sh)". If `start_ns` is positive, the command is shown only if the process
  * began at that time, because its pid may have been reused. */
 static void process_print(int64_t pid, int64_t start_ns, const char *status)
 {
 	char command[PROCESS_COMMAND] = "";
 
-	if (strcmp(status, "unknown") != 0 && (start_ns == 0 || start_ns == process_start_ns(pid)))
+	if (strcmp(status, "unknown") != 0 && (start_ns <= 0 || start_ns == process_start_ns(pid)))
 		process_command(pid, command);
 	if (pid <= 0)
 		prose("a process that the daemon cannot see");
@@ -219,56 +214,53 @@ static void process_print(int64_t pid, int64_t start_ns, const char *status)
 			strcmp(status, "dead") == 0 ? "ended" : "not visible");
 }
 
-static void creator_print(const cJSON *file)
+static void creator_print(const struct file_view *file)
 {
-	const int64_t made = moment_age_ms(json_text(file, "created_ts"));
-	const int64_t changed = moment_age_ms(json_text(file, "modified_ts"));
+	const int64_t made = moment_age_ms(file->created_ts);
+	const int64_t changed = moment_age_ms(file->modified_ts);
 	char age[DURATION_TEXT], user[USER_TEXT], host[80] = "";
 
 	duration_spell(age, made > 0 ? made : 0);
-	user_spell(user, json_int(file, "uid", -1));
-	prose_item(str("  %-7s ", json_text(file, "type")), "of %s, made %s ago (%s)", user, age,
-		json_text(file, "created_ts"));
+	user_spell(user, file->by.uid);
+	prose_item(
+		str("  %-7s ", file->type), "of %s, made %s ago (%s)", user, age, file->created_ts);
 	duration_spell(age, changed);
 	if (changed >= 0 && made - changed > 1000)
 		prose(", changed %s ago", age);
 	prose("\n");
 	prose_item("  made    ", "by ");
-	process_print(json_int(file, "pid", 0), json_int(file, "pid_start_ns", 0),
-		json_text(file, "pid_status"));
-	if (json_int(file, "for_pid", 0) > 0) {
+	process_print(file->by.pid, file->start_ns, file->pid_status);
+	if (file->for_pid > 0) {
 		prose(" for ");
-		process_print(json_int(file, "for_pid", 0), json_int(file, "for_start_ns", 0),
-			json_text(file, "for_status"));
+		process_print(file->for_pid, file->for_start_ns, file->for_status);
 	}
-	host_append(host, sizeof(host), file);
+	host_append(host, sizeof(host), &file->by);
 	prose("%s\n", host);
 }
 
-void lockfile_print(const struct lockfile *lockfile, const cJSON *status)
+void lockfile_print(const struct lockfile *lockfile, const struct lock_view *status)
 {
-	const cJSON *file = json_object(status, "file");
+	const struct file_view *file = &status->file;
 	const int64_t pid = lockfile->clues.pid, outer = lockfile->clues.outer;
 	int shown = 0;
 
-	if (!file)
+	if (!file->exists)
 		return;
 	creator_print(file);
-	if (json_int(file, "named_pid", 0) && lockfile->use != USE_FREE) {
+	if (pid && !lockfile->clues.guessed && lockfile->use != USE_FREE) {
 		prose_item("  names   ", "%s", "");
-		process_print(outer > 0 ? outer : pid, 0, json_text(file, "named_status"));
+		process_print(outer > 0 ? outer : pid, 0, life_word(lockfile->clues.life));
 		if (outer > 0 && outer != pid)
 			prose(", which is pid %" PRId64 " in its container", pid);
 		prose("\n");
 	}
-	json_each(opener, file, "open_by") {
+	view_each(opener, file, openers) {
 		if (shown++ == OPENERS_SHOWN) {
-			prose("          and %d more\n",
-				json_count(file, "open_by") - OPENERS_SHOWN);
+			prose("          and %d more\n", view_count(file->openers) - OPENERS_SHOWN);
 			break;
 		}
 		prose_item("  open    ", "in ");
-		process_print((int64_t)opener->valuedouble, 0, "alive");
+		process_print(opener->value, 0, "alive");
 		prose("\n");
 	}
 }

@@ -5,8 +5,7 @@
 
 #include <stdbool.h>
 
-#include <cjson/cJSON.h>
-
+#include "client/view/view.h"
 #include "clues.h"
 
 enum use {
@@ -26,14 +25,17 @@ struct lockfile {
 	struct clues clues;
 };
 
-/* Judges the target's file, and adds "verdict" and "because" to its `status`, which is from target_status(). */
-void lockfile_judge(
-	struct lockfile *lockfile, const struct target *target, cJSON *status, enum past past);
+/* Judges the target's file, and notes its openers in `status`, which is from target_status(). */
+void lockfile_judge(struct lockfile *lockfile, const struct target *target,
+	struct lock_view *status, enum past past);
+
+/* Returns the word for a state of the process that a lock file names, such as "alive". */
+const char *life_word(enum life life);
 
 /* Returns true if the file is not locked, but its existence may keep a program out. */
 bool lockfile_blocks(const struct lockfile *lockfile);
 
 /* Prints which process made the file, which one it names, and which have it open. */
-void lockfile_print(const struct lockfile *lockfile, const cJSON *status);
+void lockfile_print(const struct lockfile *lockfile, const struct lock_view *status);
 
 #endif

@@ -12,13 +12,12 @@
 #include "base/str.h"
 #include "client/freeze.h"
 #include "client/cluster.h"
+#include "client/view/view.h"
 #include "explain/declaration.h"
 #include "base/duration.h"
 #include "explain/event.h"
 #include "explain/named.h"
 #include "client/log/history.h"
-#include "client/proc/holder.h"
-#include "base/json.h"
 #include "client/proc/keeper.h"
 #include "client/mount/label.h"
 #include "base/moment.h"
@@ -39,49 +38,49 @@
 #define REACH_NEAR (128L << 10) /* bytes at the end of the log that are read if all is well */
 
 /* Notes whether the file that has the path now was ever locked. */
-static void past_note(struct reasons *reasons, const cJSON *event)
+static void past_note(struct reasons *reasons, const struct event *event)
 {
-	if (json_is(event, "event", "create") || json_is(event, "event", "link") ||
-		event_has_path(event, "to", reasons->name)) {
+	if (event_is(event, "create") || event_is(event, "link") ||
+		event_path_is(event->to, reasons->name)) {
 		reasons->past = PAST_NEVER_LOCKED;
-		reasons->node = json_int(event, "node", 0);
-		reasons->created = json_is(event, "event", "create");
-	} else if (json_is(event, "event", "acquire") || event_ends(json_text(event, "event"))) {
+		reasons->node = event->node;
+		reasons->created = event_is(event, "create");
+	} else if (event_is(event, "acquire") || event_ends(event->kind)) {
 		reasons->past = PAST_LOCKED;
 	}
 }
 
-/* Sets the file's "written_on" if a host other than its creator's has changed it. */
-static void writer_note(struct reasons *reasons, const cJSON *event)
+/* Sets file_view::written_on if a host other than its creator's has changed it. */
+static void writer_note(struct reasons *reasons, const struct event *event)
 {
-	cJSON *file = cJSON_GetObjectItemCaseSensitive(reasons->status, "file");
-	const bool foreign = host_of(file) && host_of(event) &&
-		!json_is(file, "host", json_text(event, "host")) &&
-		(json_is(event, "event", "write") || json_is(event, "event", "change") ||
-			json_is(event, "event", "rename") || json_is(event, "event", "link"));
+	struct file_view *file = &reasons->status->file;
+	const bool foreign = *file->by.host && *event->hold.by.host &&
+		strcmp(file->by.host_name, event->hold.by.host_name) != 0 &&
+		(event_is(event, "write") || event_is(event, "change") ||
+			event_is(event, "rename") || event_is(event, "link"));
 
-	if (foreign || json_is(event, "event", "create"))
-		cJSON_DeleteItemFromObjectCaseSensitive(file, "written_on");
 	if (foreign)
-		cJSON_AddStringToObject(file, "written_on", host_of(event));
+		file->written_on = str("%s", event->hold.by.host);
+	else if (event_is(event, "create"))
+		file->written_on = "";
 }
 
 /* A callback for history_within(). Notes a grant of the file under any name. */
-static bool grant_see(cJSON *event, void *data)
+static bool grant_see(struct event *event, void *data)
 {
 	struct reasons *reasons = data;
 
-	if (json_is(event, "event", "acquire") && json_int(event, "file", -1) == reasons->node)
+	if (event_is(event, "acquire") && event->file == reasons->node)
 		reasons->past = PAST_LOCKED;
 	return false;
 }
 
 /* Keeps the denials and the end of the last hold; history_within(). */
-static bool history_see(cJSON *event, void *data)
+static bool history_see(struct event *event, void *data)
 {
 	struct reasons *reasons = data;
-	const char *kind = json_text(event, "event");
-	cJSON **place = NULL;
+	const char *kind = event->kind;
+	struct event **place = NULL;
 
 	if (reasons->created)
 		grant_see(event, reasons);
@@ -90,12 +89,12 @@ static bool history_see(cJSON *event, void *data)
 	past_note(reasons, event);
 	writer_note(reasons, event);
 	if (strcmp(kind, "deny") == 0) {
-		cJSON_Delete(reasons->denials[0]);
+		view_free(reasons->denials[0]);
 		memmove(reasons->denials, reasons->denials + 1,
 			sizeof(reasons->denials) - sizeof(reasons->denials[0]));
 		place = &reasons->denials[DENIALS - 1];
 	} else if (event_ends(kind)) {
-		cJSON_Delete(reasons->end);
+		view_free(reasons->end);
 		place = &reasons->end;
 	}
 	if (place)
@@ -113,7 +112,7 @@ static void history_read(struct reasons *reasons, const struct target *target, o
 	reasons->reach = reach;
 	reasons->created = false;
 	for (int i = 0; i < DENIALS; i++) {
-		cJSON_Delete(reasons->denials[i]);
+		view_free(reasons->denials[i]);
 		reasons->denials[i] = nullptr;
 	}
 	snprintf(needle, sizeof(needle), "\"%s\"", target->name);
@@ -129,11 +128,11 @@ static void history_read(struct reasons *reasons, const struct target *target, o
 
 /* Returns how much of the log to read at first. If a name has no job record, as with a lease, only the log says how its last hold
  * ended. */
-static off_t reach_choose(const struct target *target, const cJSON *status)
+static off_t reach_choose(const struct target *target, const struct lock_view *status)
 {
-	const bool known = *target->path || json_true(status, "recorded");
+	const bool known = *target->path || status->recorded;
 
-	return known && json_is(status, "state", "free") ? REACH_NEAR : HISTORY_REACH;
+	return known && status->free ? REACH_NEAR : HISTORY_REACH;
 }
 
 void reasons_look_back(struct reasons *reasons, const struct target *target)
@@ -147,93 +146,90 @@ static bool file_is_settled(const struct reasons *reasons, const struct target *
 {
 	struct stat st;
 
-	if (!json_object(reasons->status, "file"))
+	if (!reasons->status->file.exists)
 		return lstat(target->path, &st) < 0 && errno == ENOENT;
 	return reasons->created || reasons->past == PAST_LOCKED;
 }
 
-static void command_add(cJSON *holder)
+static void command_add(struct party *holder)
 {
-	const int64_t keeper = keeper_first(holder);
 	char name[PROCESS_NAME], command[PROCESS_COMMAND];
 
-	if (keeper) {
-		process_command(keeper, command);
-		cJSON_AddStringToObject(holder, "command", command);
-	} else if (cJSON_IsObject(holder) && process_name(holder, name)) {
-		cJSON_AddStringToObject(holder, "command", name);
+	if (holder->state == PARTY_INHERITED) {
+		process_command(holder->pid, command);
+		holder->command = str("%s", command);
+	} else if (process_name(holder, name)) {
+		holder->command = str("%s", name);
 	}
 	place_note(holder);
 }
 
 /* Replaces "lokt, running lokt" if that inner lokt waits. */
-static void wait_note(struct reasons *reasons, const struct mount *mount, cJSON *holder)
+static void wait_note(struct reasons *reasons, const struct mount *mount, struct party *holder)
 {
 	if (!awaited_find(reasons->awaited, mount, holder))
 		return;
-	const char *command = str("lokt, waiting for %s%s", reasons->awaited,
+	holder->command = str("lokt, waiting for %s%s", reasons->awaited,
 		process_state(keeper_local(holder)) == 'T' ? ", stopped" : "");
-
-	cJSON_DeleteItemFromObjectCaseSensitive(holder, "command");
-	cJSON_AddStringToObject(holder, "command", command);
 }
 
-/* Sets a lease's "job" to the processes that run under it by guard --under-lease. */
-static void job_note(cJSON *holder, const char *name)
+/* Sets a lease's party::job to the processes that run under it by guard --under-lease. */
+static void job_note(struct party *holder, const char *name)
 {
 	struct lease_job job;
 
-	if (!json_is(holder, "kind", "lease") || holder_has_grace(holder))
+	if (holder->state != PARTY_LEASE)
 		return;
 	lease_job_find(&job, holder, name);
 	if (*job.killed || *job.warned)
-		cJSON_AddStringToObject(holder, "job", str_join(", ", job.killed, job.warned));
+		holder->job = str_join(", ", job.killed, job.warned);
+}
+
+/* Notes what the holders run, and where the holders and waiters run. */
+static void parties_note(struct reasons *reasons, const struct mount *mount)
+{
+	int shown = 0;
+
+	view_each(holder, reasons->status, holders) {
+		command_add(holder);
+		if (shown++ < SHOWN) {
+			job_note(holder, reasons->name);
+			wait_note(reasons, mount, holder);
+		}
+	}
+	view_each(waiter, reasons->status, waiters)
+		place_note(waiter);
 }
 
 int reasons_ask(struct reasons *reasons, const struct target *target)
 {
 	const struct mount *mount = &target->mount;
-	const char *name = target->name;
 	char label[LABEL_ROOM];
-	cJSON *holder;
-	int shown = 0;
 
-	*reasons = (struct reasons){.name = name, .status = target_status(target)};
+	*reasons = (struct reasons){
+		.name = target->name, .job = &no_record, .status = target_status(target)};
 	if (!reasons->status)
 		return errno;
 	reasons->cluster = cluster_read(mount);
 	named_note(mount, reasons->status);
-	next_runs_note(mount, reasons->status, NULL);
+	next_run_note(mount, reasons->status, NULL);
 	declaration_note(mount, reasons->status);
-	command_add(cJSON_GetObjectItemCaseSensitive(reasons->status, "holder"));
-	wait_note(reasons, mount, cJSON_GetObjectItemCaseSensitive(reasons->status, "holder"));
-	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(reasons->status, "holders")) {
-		command_add(holder);
-		if (shown++ < SHOWN) {
-			job_note(holder, name);
-			wait_note(reasons, mount, holder);
-		}
-	}
-	cJSON_ArrayForEach(holder, cJSON_GetObjectItemCaseSensitive(reasons->status, "waiters"))
-		place_note(holder);
 	history_read(reasons, target, reach_choose(target, reasons->status));
 	if (*target->path && !file_is_settled(reasons, target))
 		reasons_look_back(reasons, target);
 	if (*target->path)
 		lockfile_judge(&reasons->lockfile, target, reasons->status, reasons->past);
 	keepers_find_flock(reasons->status);
-	cJSON_DeleteItemFromObjectCaseSensitive(reasons->status, "daemon");
+	parties_note(reasons, mount);
 	label_choose(NULL, NULL, label);
 	caller_find(&reasons->caller, mount, label);
-	reasons->role =
-		rights_role(mount, &reasons->caller, json_object(reasons->status, "declared"));
+	reasons->role = rights_role(mount, &reasons->caller, reasons->status->declared);
 	return 0;
 }
 
-bool reasons_host_is_gone(const struct reasons *reasons, const cJSON *item)
+bool reasons_host_is_gone(const struct reasons *reasons, const struct origin *by)
 {
-	return reasons->cluster && host_of(item) &&
-		!cluster_has_name(reasons->cluster, json_text(item, "host"));
+	return reasons->cluster && *by->host && !cluster_has_name(reasons->cluster, by->host_name);
 }
 
 /* Returns true for a mkdir lock in use, or for a file that names a running process. USE_LIVE alone is not enough,
@@ -244,7 +240,7 @@ static bool is_live_lockfile(const struct reasons *reasons)
 
 	if (reasons->lockfile.use != USE_LIVE)
 		return false;
-	if (json_is(json_object(reasons->status, "file"), "type", "folder"))
+	if (strcmp(reasons->status->file.type, "folder") == 0)
 		return true;
 	return clues->life == LIFE_ALIVE && !clues->guessed;
 }
@@ -270,117 +266,110 @@ bool reasons_warn_lockfile(const struct target *target, const char *command)
 
 void reasons_finish(struct reasons *reasons)
 {
-	cJSON_Delete(reasons->status);
-	cJSON_Delete(reasons->cluster);
-	cJSON_Delete(reasons->end);
+	view_free(reasons->status);
+	view_free(reasons->cluster);
+	view_free(reasons->end);
 	for (int i = 0; i < DENIALS; i++)
-		cJSON_Delete(reasons->denials[i]);
+		view_free(reasons->denials[i]);
 	*reasons = (struct reasons){0};
 }
 
 /* Returns "ada (pid 4123: backup.sh) in unit backup.service". */
-static const char *party_text(const cJSON *item)
+static const char *party_text(const struct party *party)
 {
-	const struct party party = party_of(item);
-	const cJSON *place = json_object(item, "runs_in");
-	const char *process = host_text(&party);
+	const char *process = host_text(&party->by), *place = party->place_name;
 
-	if (party.pid > 0 && !json_true(item, "rebooted"))
-		process = str(" (pid %" PRId64 "%s%s)", party.pid, process,
-			str_opt(": ", json_text(item, "command")));
-	return str("%s%s%s", who_text(&party), process,
-		str_if(place && place_is_shown(json_text(place, "name")), " in %s %s",
-			json_text(place, "kind"), json_text(place, "name")));
+	if (party->pid > 0 && party->state != PARTY_LOST_RUN)
+		process = str(" (pid %" PRId64 "%s%s)", party->pid, process,
+			str_if(party->command && *party->command, ": %s", party->command));
+	return str("%s%s%s", who_text(&party->by), process,
+		str_if(place && place_is_shown(place), " in %s %s", party->place_kind, place));
 }
 
 /* Whether the caller is below this hold: guard tells its command the token. */
-static bool is_above(const cJSON *holder)
+static bool is_above(const struct party *holder)
 {
 	const char *token = getenv("LOKT_TOKEN");
 
-	return token && strtoll(token, NULL, 10) == json_int(holder, "token", -1);
+	return token && strtoll(token, NULL, 10) == holder->token;
 }
 
-static void holder_print(const struct reasons *reasons, const cJSON *item)
+static void holder_print(const struct reasons *reasons, const struct party *holder)
 {
-	const struct party holder = party_of(item);
-	const int64_t renewals = json_int(item, "renewals", 0);
-	const bool has_process = !holder.lease || holder_has_grace(item);
+	const int64_t renewals = holder->renewals;
+	const bool has_process = holder->state != PARTY_LEASE;
 	const char *terms = str_join(", ",
 		str_if(renewals > 0, "renewed %" PRId64 " time%s", renewals, str_plural(renewals)),
-		str_if(holder.shared, "shared"), str_opt("in ", slots_text(&holder)),
-		str_opt("in the group ", group_text(item)),
-		str_if(*holder.call, "with %s%s", holder.call, str_opt(" on ", ranges_text(item))),
-		str_if(holder.lease, "as a lease"), holder_reason_text(&holder));
-	const char *notes = str_join("; ", str_opt("a job runs under it: ", json_text(item, "job")),
-		str_if(has_process && is_above(item), "this command runs under it"),
-		keeper_text(&holder),
-		str_if(reasons_host_is_gone(reasons, item),
-			"the host %s is gone (down, unmounted or cut off)", holder.host));
+		str_if(holder->shared, "shared"), str_opt("in ", slots_text(holder)),
+		str_opt("in the group ", group_text(holder)),
+		str_if(*holder->call, "with %s%s", holder->call,
+			str_opt(" on ", ranges_text(holder))),
+		str_if(party_has_lease(holder), "as a lease"), holder_reason_text(holder));
+	const char *notes = str_join("; ",
+		str_if(holder->job, "a job runs under it: %s", holder->job),
+		str_if(has_process && is_above(holder), "this command runs under it"),
+		keeper_text(holder),
+		str_if(reasons_host_is_gone(reasons, &holder->by),
+			"the host %s is gone (down, unmounted or cut off)", holder->by.host));
 
-	prose_item("  held    ", "by %s since %s%s%s%s\n", party_text(item),
-		json_text(item, "acquired_ts"), str_opt(" until ", json_text(item, "expires_at")),
-		str_opt(", ", terms), str_opt("; ", notes));
+	prose_item("  held    ", "by %s since %s%s%s%s\n", party_text(holder), holder->acquired_ts,
+		str_opt(" until ", holder->expires_at), str_opt(", ", terms), str_opt("; ", notes));
 }
 
 /* Returns the names of a group other than `name`, and other than the pool of which that is a slot. */
-static const char *others_text(const cJSON *item, const char *name)
+static const char *others_text(const struct party *item, const char *name)
 {
 	const char *text = "";
 
-	json_each(other, item, "names")
-		if (cJSON_IsString(other) && strcmp(other->valuestring, name) != 0 &&
-			!(json_object(item, "slot_names") &&
-				name_is_slot(name, other->valuestring)))
-			text = str_join(" and ", text, other->valuestring);
+	view_each(other, item, group)
+		if (strcmp(other->text, name) != 0 &&
+			!(item->pools && name_is_slot(name, other->text)))
+			text = str_join(" and ", text, other->text);
 	return text;
 }
 
-static void waiter_print(const cJSON *item, const char *name)
+static void waiter_print(const struct party *waiter, const char *name)
 {
-	const struct party waiter = party_of(item);
-
-	prose_item("  queue   ", "%" PRId64 ". %s for %s\n", waiter.position, party_text(item),
-		str_join(", ", duration_text(waiter.waited_ms), str_if(waiter.shared, "shared"),
-			terms_text(&waiter),
-			str_opt(*named_slots_text(item, name) ? "needs " : "also needs ",
-				others_text(item, name))));
+	prose_item("  queue   ", "%" PRId64 ". %s for %s\n", waiter->position, party_text(waiter),
+		str_join(", ", duration_text(waiter->waited_ms), str_if(waiter->shared, "shared"),
+			terms_text(waiter),
+			str_opt(*named_slots_text(waiter, name) ? "needs " : "also needs ",
+				others_text(waiter, name))));
 }
 
-static void cooldown_print(const cJSON *cooldown)
+static void cooldown_print(const struct cooldown_view *cooldown)
 {
 	prose_item("  and is  ", "%s: no grants with --every until %s%s\n", cooldown_text(cooldown),
-		json_text(cooldown, "expires_at"),
-		cooldown_allows_retry(cooldown) ? ", except a retry" : "");
+		cooldown->expires_at, cooldown_allows_retry(cooldown) ? ", except a retry" : "");
 }
 
-static void list_print(const struct reasons *reasons, const struct lock_view *lock, const char *key)
+static void list_print(const struct reasons *reasons, const struct party *first)
 {
-	const int count = json_count(lock->json, key);
+	const int count = view_count(first);
 	int shown = 0;
 
-	json_each(item, lock->json, key) {
+	view_each_in(party, first) {
 		if (shown++ == SHOWN)
 			break;
-		if (party_of(item).position > 0)
-			waiter_print(item, lock->name);
+		if (party->state == PARTY_WAITS)
+			waiter_print(party, reasons->status->name);
 		else
-			holder_print(reasons, item);
+			holder_print(reasons, party);
 	}
 	if (count > SHOWN)
 		prose("          and %d more\n", count - SHOWN);
 }
 
-static const char *age_text(const cJSON *event)
+static const char *age_text(const struct event *event)
 {
-	return duration_text(moment_age_ms(json_text(event, "ts")));
+	return duration_text(moment_age_ms(event->ts));
 }
 
 /* A denial for a cooldown has the reason "held" too. `cools`: it may be one, although the log does not say so. */
-static const char *denial_text(const cJSON *event, bool cools)
+static const char *denial_text(const struct event *event, bool cools)
 {
-	const char *reason = json_text(event, "reason"), *terms = refusal_of_terms(reason);
-	const int64_t cooldown = json_int(event, "cooldown", 0);
+	const char *reason = event->hold.reason, *terms = refusal_of_terms(reason);
+	const int64_t cooldown = event->cooldown;
 	const bool held = strcmp(reason, "held") == 0;
 
 	if (cooldown)
@@ -393,29 +382,29 @@ static const char *denial_text(const cJSON *event, bool cools)
 	return terms ? terms : reason;
 }
 
-static void denial_print(const cJSON *event, bool cools)
+static void denial_print(const struct event *event, bool cools)
 {
-	const int64_t count = json_int(event, "count", 1);
+	const int64_t count = event->count;
 
-	prose_item("  denied  ", "%s %s ago: %s%s%s\n", party_text(event), age_text(event),
+	prose_item("  denied  ", "%s %s ago: %s%s%s\n", party_text(&event->hold), age_text(event),
 		denial_text(event, cools), str_opt(": ", cycle_text(event)),
 		str_if(count > 1, ", %" PRId64 " times", count));
 }
 
-static const char *end_text(const cJSON *event)
+static const char *end_text(const struct event *event)
 {
 	char user[USER_TEXT];
 
-	user_spell(user, json_int(event, "by_uid", -1));
-	if (json_is(event, "event", "stale-break"))
+	user_spell(user, event->by_uid);
+	if (event_is(event, "stale-break"))
 		return "its TTL expired";
-	if (json_is(event, "event", "force-break"))
+	if (event_is(event, "force-break"))
 		return str("broken by %s", user);
-	if (*outcome_text(event))
-		return outcome_text(event);
-	if (json_is(event, "reason", "gone"))
+	if (*outcome_text(event->ending))
+		return outcome_text(event->ending);
+	if (strcmp(event->hold.reason, "gone") == 0)
 		return "the session of its host ended";
-	return json_text(event, "reason");
+	return event->hold.reason;
 }
 
 static void verdict_print(const struct reasons *reasons)
@@ -429,11 +418,10 @@ static void verdict_print(const struct reasons *reasons)
 /* Prints the first line, and the freezes. */
 static void state_print(const struct reasons *reasons, const struct lock_view *lock)
 {
-	const cJSON *freeze = lock->freeze.json;
-	const bool frozen =
-		freeze && (strcmp(lock->state, "frozen") == 0 || named_is_pool(lock->json));
-	const char *named = named_state_text(lock->json);
-	const char *obstacle = *named ? named : obstacle_text(lock->json);
+	const struct freeze_view *freeze = lock->freeze;
+	const bool frozen = freeze && (strcmp(lock->state, "frozen") == 0 || named_is_pool(lock));
+	const char *named = named_state_text(lock);
+	const char *obstacle = *named ? named : obstacle_text(lock);
 
 	if (frozen)
 		prose("%s is %s: no new holders until then\n", reasons->name,
@@ -442,7 +430,7 @@ static void state_print(const struct reasons *reasons, const struct lock_view *l
 		prose("%s is %s\n", reasons->name, obstacle);
 	else if (*reasons->lockfile.because)
 		verdict_print(reasons);
-	else if (lock->lost > 0)
+	else if (lock->lost)
 		prose("%s is in use on this host\n", reasons->name);
 	else if (reasons->trouble)
 		prose_item("  lock    ", "nobody holds it\n");
@@ -451,7 +439,7 @@ static void state_print(const struct reasons *reasons, const struct lock_view *l
 	if (freeze && !frozen)
 		prose_item(
 			"  and is  ", "%s: no new holders until then\n", freeze_text(freeze, true));
-	freezes_each(other, lock->json)
+	view_each(other, lock, freezes)
 		if (other != freeze)
 			prose_item("  also    ", "%s\n", freeze_text(other, true));
 	if (freeze && lockfile_blocks(&reasons->lockfile))
@@ -460,22 +448,23 @@ static void state_print(const struct reasons *reasons, const struct lock_view *l
 
 void reasons_print(const struct reasons *reasons)
 {
-	const struct lock_view lock = lock_of(reasons->status);
+	const struct lock_view *lock = reasons->status;
 
-	state_print(reasons, &lock);
-	if (lock.cooldown)
-		cooldown_print(lock.cooldown);
-	declaration_print(lock.json, "  ");
-	named_print(lock.json, "  ");
-	list_print(reasons, &lock, "holders");
-	list_print(reasons, &lock, "waiters");
-	lost_print(lock.json, "  lost    ");
-	lockfile_print(&reasons->lockfile, lock.json);
-	removed_print(lock.json, "  beware  ");
+	state_print(reasons, lock);
+	if (lock->cooldown)
+		cooldown_print(lock->cooldown);
+	declaration_print(lock, "  ");
+	named_print(lock, "  ");
+	list_print(reasons, lock->holders);
+	list_print(reasons, lock->waiters);
+	lost_print(lock->lost, "  lost    ");
+	lockfile_print(&reasons->lockfile, lock);
+	removed_print(lock, "  beware  ");
 	for (int i = 0; i < DENIALS; i++)
 		if (reasons->denials[i])
-			denial_print(reasons->denials[i], lock.cooldown);
-	if (reasons->end && strcmp(lock.state, "held") != 0)
-		prose_item("  before  ", "%s held it until %s ago%s\n", party_text(reasons->end),
-			age_text(reasons->end), str_opt(": ", end_text(reasons->end)));
+			denial_print(reasons->denials[i], lock->cooldown);
+	if (reasons->end && !lock->holders)
+		prose_item("  before  ", "%s held it until %s ago%s\n",
+			party_text(&reasons->end->hold), age_text(reasons->end),
+			str_opt(": ", end_text(reasons->end)));
 }

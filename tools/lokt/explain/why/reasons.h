@@ -5,10 +5,9 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-#include <cjson/cJSON.h>
-
 #include "client/mount/caller.h"
 #include "client/mount/rights.h"
+#include "client/view/view.h"
 #include "core/base/spec.h"
 #include "lockfile.h"
 
@@ -16,14 +15,15 @@
 
 struct reasons {
 	const char *name;
-	cJSON *status;           /* as status/<name>.json, with "command" in what holds it */
-	cJSON *cluster;          /* the object "cluster" of status.json; NULL on a single host */
-	cJSON *denials[DENIALS]; /* events, the last is the latest; NULL in front if fewer */
-	cJSON *end;              /* the event that ended the last hold; NULL: not known */
-	struct caller caller;    /* under the label of its environment */
-	enum role role;          /* the caller's, for this name */
-	const cJSON *job;        /* the record that the caller's run would count for, or NULL */
-	bool counts;             /* `job` is watched, and takes any hold for a run */
+	struct lock_view *status;       /* with the notes that reasons_ask() makes */
+	struct cluster_view *cluster;   /* NULL on a single host */
+	struct event *denials[DENIALS]; /* events, the last is the latest; NULL in front if fewer */
+	struct event *end;              /* the event that ended the last hold; NULL: not known */
+	struct caller caller;           /* under the label of its environment */
+	enum role role;                 /* the caller's, for this name */
+	const struct record
+		*job; /* the record that the caller's run would count for, or `no_record` */
+	bool counts;  /* `job` is watched, and takes any hold for a run */
 	bool trouble; /* the caller has printed a job's trouble, so "is free" would mislead */
 	int64_t node; /* the number of the file in the log; 0: not known */
 	off_t reach;  /* how many bytes at the end of the log were read */
@@ -41,8 +41,8 @@ void reasons_finish(struct reasons *reasons);
 /* Looks for the denials and the last hold as far back as history_each() reads. */
 void reasons_look_back(struct reasons *reasons, const struct target *target);
 
-/* Returns true if the holder, freeze or cooldown `item` comes from a host that is no longer in the cluster. */
-bool reasons_host_is_gone(const struct reasons *reasons, const cJSON *item);
+/* Returns true if a holder, freeze or cooldown comes from a host that is no longer in the cluster. */
+bool reasons_host_is_gone(const struct reasons *reasons, const struct origin *by);
 
 /* Warns if the target is a PID file or a mkdir lock in use, which `command` does not take for a lock. Returns true if it
  * is. */

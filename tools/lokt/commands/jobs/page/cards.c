@@ -5,11 +5,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/json.h"
 #include "base/output.h"
 #include "base/str.h"
 #include "client/declared.h"
 #include "client/freeze.h"
+#include "client/view/view.h"
 #include "commands/jobs/words.h"
 #include "commands/stats/cell.h"
 #include "core/base/word.h"
@@ -31,21 +31,25 @@ static size_t listed_most(const struct cards *cards)
 	return cards->brief ? BRIEF_LISTED : LISTED;
 }
 
-static void item_put(
-	const struct cards *cards, struct card_list *list, const cJSON *item, int64_t ms)
+static void item_put(const struct cards *cards, struct card_list *list, const struct origin *by,
+	int64_t ms, const char *scope, const char *reason)
 {
-	const struct party party = party_of(item);
-	const bool named = json_count(item, "names") > 1 || freeze_of(item).wide;
 	char time[CELL_TEXT];
 
 	if (list->count++ >= listed_most(cards))
 		return;
 	cell_duration(time, ms);
-	const char *who = str("%s%s", who_text(&party), host_text(&party));
-	const char *scope = str_join(", ", named ? names_text(item) : "", json_text(item, "label"));
+	const char *who = str("%s%s", who_text(by), host_text(by));
 
 	MARKUP(cards->markup, list->part, {"who", who}, {"time", time}, {"scope", scope},
-		{"reason", party.reason}, {"place", numeral_of(list->count).text});
+		{"reason", reason}, {"place", numeral_of(list->count).text});
+}
+
+static void party_put(
+	const struct cards *cards, struct card_list *list, const struct party *party, int64_t ms)
+{
+	item_put(cards, list, &party->by, ms, view_count(party->group) > 1 ? party->names : "",
+		party->reason);
 }
 
 static void list_end(const struct cards *cards, const struct card_list *list)
@@ -59,21 +63,21 @@ static void claims_put(const struct cards *cards, const struct job_row *row)
 {
 	struct card_list holders = {"holder", 0}, waiters = {"waiter", 0};
 
-	json_each(holder, row->lock.json, "holders")
-		item_put(cards, &holders, holder, party_of(holder).age_ms);
+	view_each(holder, row->lock, holders)
+		party_put(cards, &holders, holder, holder->age_ms);
 	list_end(cards, &holders);
-	json_each(waiter, row->lock.json, "waiters")
-		item_put(cards, &waiters, waiter, party_of(waiter).waited_ms);
+	view_each(waiter, row->lock, waiters)
+		party_put(cards, &waiters, waiter, waiter->waited_ms);
 	list_end(cards, &waiters);
 }
 
 /* Returns the next freeze on the row's lock after `freeze`; start with NULL. A lock that is not in use has no entry in
  * the status, so its freezes are looked up among those on a prefix or on @all. */
-static const cJSON *freeze_next(
-	const struct cards *cards, const struct job_row *row, const cJSON *freeze)
+static const struct freeze_view *freeze_next(
+	const struct cards *cards, const struct job_row *row, const struct freeze_view *freeze)
 {
-	if (row->lock.json)
-		return freezes_next(row->lock.json, freeze);
+	if (row->lock != &no_lock)
+		return freeze ? freeze->next : row->lock->freezes;
 	return policy_freeze_next(&cards->rows->policy, row->name, freeze);
 }
 
@@ -81,8 +85,10 @@ static void freezes_put(const struct cards *cards, const struct job_row *row)
 {
 	struct card_list freezes = {"freeze", 0};
 
-	for (const cJSON *freeze = NULL; (freeze = freeze_next(cards, row, freeze));)
-		item_put(cards, &freezes, freeze, freeze_of(freeze).left_ms);
+	for (const struct freeze_view *freeze = NULL; (freeze = freeze_next(cards, row, freeze));)
+		item_put(cards, &freezes, &freeze->by, freeze->left_ms,
+			str_join(", ", freeze->wide ? freeze->name : "", freeze->label),
+			freeze->reason);
 	list_end(cards, &freezes);
 }
 
@@ -90,7 +96,7 @@ static void description_spell(char out[DESCRIPTION_TEXT], const struct job_row *
 {
 	size_t len = BRIEF_DESCRIPTION;
 
-	snprintf(out, DESCRIPTION_TEXT, "%s", json_text(row->declared, "description"));
+	snprintf(out, DESCRIPTION_TEXT, "%s", row->declared ? row->declared->description : "");
 	if (!brief || strlen(out) <= len)
 		return;
 	while (len > 0 && (out[len] & 0xc0) == 0x80) /* inside a UTF-8 character */
@@ -110,7 +116,7 @@ static void card_put(const struct cards *cards, size_t index)
 	MARKUP(cards->markup, "card", {"index", numeral_of(index).text}, {"title", words.title},
 		{"state", words.state}, {"description", description}, {"now", words.now});
 	claims_put(cards, row);
-	if (row->lock.freeze.json)
+	if (row->freeze)
 		freezes_put(cards, row);
 	MARKUP(cards->markup, "card-end", {"runs", runs}, {"last_ok", words.last_ok},
 		{"lokt", advice_lokt()}, {"name", word_quote(name, row->name)});

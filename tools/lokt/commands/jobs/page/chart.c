@@ -181,11 +181,11 @@ static void lane_put(struct markup *markup, const struct lane *lane, size_t byte
  * trouble has that text on its card instead. */
 static bool row_has_news(const struct job_row *row)
 {
-	const bool used = row->lock.holders + row->lock.waiters > 0;
+	const bool used = row->lock->holders || row->lock->waiters;
 
 	if (row->trouble)
 		return false;
-	return used || row->lock.freeze.json || row->acked || row->health == HEALTH_FAILED;
+	return used || row->freeze || row->acked || row->health == HEALTH_FAILED;
 }
 
 /* Prints one job's row of the table, without a timeline if `lane` is NULL. */

@@ -7,7 +7,6 @@
 #include <sys/param.h>
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/moment.h"
 #include "base/output.h"
 #include "base/str.h"
@@ -17,6 +16,7 @@
 #include "client/mount/mount.h"
 #include "client/records.h"
 #include "client/mount/timed_call.h"
+#include "client/view/view.h"
 #include "core/base/spec.h"
 #include "core/base/text.h"
 #include "explain/frozen.h"
@@ -62,11 +62,11 @@ static struct counts counts_of(const struct page *page)
 		const struct job_row *row = &rows->all[i];
 
 		counts.trouble += row->trouble;
-		counts.acked += row->acked != NULL;
-		counts.watched += row->watch != NULL;
-		counts.held += row->lock.holders > 0;
-		counts.waiting += row->lock.waiters > 0;
-		counts.frozen += row->lock.freeze.json != NULL;
+		counts.acked += row->acked;
+		counts.watched += row->record->watched;
+		counts.held += row->lock->nholders > 0;
+		counts.waiting += row->lock->nwaiters > 0;
+		counts.frozen += row->freeze != NULL;
 	}
 	return counts;
 }
@@ -110,10 +110,17 @@ static const char *verdict_spell(
 	return "bad";
 }
 
+/* Returns the name of the mount's cluster or host, or "" if the mount is down. */
+static const char *place_of(const struct mount_view *status)
+{
+	if (!status)
+		return "";
+	return status->cluster ? status->cluster->name : status->host;
+}
+
 static void head_put(struct markup *markup, const struct page *page, const struct counts *counts)
 {
-	const cJSON *status = page->sample->status, *cluster = json_object(status, "cluster");
-	const char *place = cluster ? json_text(cluster, "name") : json_text(status, "host");
+	const char *place = place_of(page->sample->status);
 	char verdict[LINE_TEXT], made[MOMENT_TEXT], stamp[MOMENT_STAMP];
 	const char *tone = verdict_spell(verdict, page, counts);
 	const int64_t now_ms = moment_now_ms();
@@ -146,32 +153,30 @@ static void patterns_put(
 	text_finish(&list);
 }
 
-static void hosts_put(struct markup *markup, const cJSON *cluster)
+static void hosts_put(struct markup *markup, const struct cluster_view *cluster)
 {
 	char silent[DURATION_TEXT], note[LINE_TEXT];
 
 	markup_put(markup, "hosts", NULL);
-	json_each(host, cluster, "hosts") {
-		duration_spell(silent, json_int(host, "silent_ms", 0));
+	view_each(host, cluster, hosts) {
+		duration_spell(silent, host->silent_ms);
 		*note = '\0';
-		if (json_true(host, "self"))
+		if (host->self)
 			strcpy(note, "made this page");
-		else if (json_is(host, "state", "silent") || json_is(host, "state", "gone"))
+		else if (host->silent || host->gone)
 			snprintf(note, sizeof(note), "for %s", silent);
-		MARKUP(markup, "host", {"name", json_text(host, "name")},
-			{"state", json_text(host, "state")}, {"note", note});
+		MARKUP(markup, "host", {"name", host->name}, {"state", host->state},
+			{"note", note});
 	}
 	markup_put(markup, "hosts-end", NULL);
 }
 
-static void freezes_put(struct markup *markup, const cJSON *freezes)
+static void freezes_put(struct markup *markup, const struct job_rows *rows)
 {
-	const int more = cJSON_GetArraySize(freezes) - FREEZES_LISTED;
-	int count = 0;
+	const int more = (int)rows->nwide - FREEZES_LISTED;
 
-	json_each_in(freeze, freezes)
-		if (count++ < FREEZES_LISTED)
-			MARKUP(markup, "wide-freeze", {"text", freeze_sentence(freeze)});
+	for (size_t i = 0; i < rows->nwide && i < FREEZES_LISTED; i++)
+		MARKUP(markup, "wide-freeze", {"text", freeze_sentence(rows->wide[i])});
 	if (more > 0)
 		MARKUP(markup, "wide-freeze",
 			{"text", str("and %d more; lokt jobs lists them", more)});
@@ -195,10 +200,10 @@ static void page_variant_put(struct markup *markup, const struct page_variant *v
 		MARKUP(markup, "notice", {"text", sample->said});
 	if (variant->failure)
 		MARKUP(markup, "notice", {"text", variant->failure});
-	freezes_put(markup, page->rows->freezes);
+	freezes_put(markup, page->rows);
 	cards_put(&cards, MIN(counts.trouble, shown.count));
-	if (json_object(sample->status, "cluster"))
-		hosts_put(markup, json_object(sample->status, "cluster"));
+	if (sample->status && sample->status->cluster)
+		hosts_put(markup, sample->status->cluster);
 	if (page->rows->count > 0)
 		chart_put(markup, &shown, variant->lanes, variant->lane_bytes);
 	if (shown.count < page->rows->count)
@@ -259,15 +264,14 @@ static char *page_write(const struct page *page, const struct lanes *lanes)
 	return NULL;
 }
 
-/* Adds a member "description" to each declaration of jobs.json. */
-static void descriptions_read(cJSON *records, const struct mount *mount)
+/* Notes the description of each declaration. */
+static void descriptions_read(struct records *records, const struct mount *mount)
 {
 	char text[DESCRIPTION_TEXT];
-	cJSON *declared;
 
-	cJSON_ArrayForEach(declared, cJSON_GetObjectItemCaseSensitive(records, "declared")) {
+	view_each(declared, records, declared) {
 		declared_description(text, mount, declared);
-		cJSON_AddStringToObject(declared, "description", text);
+		declared->description = str("%s", text);
 	}
 }
 
@@ -285,7 +289,7 @@ static char *writer_run(const void *data)
 	}
 	if (page->sample->current)
 		descriptions_read(page->sample->records, &mount);
-	lanes.to_ms = record_time_ms(page->sample->status, "now");
+	lanes.to_ms = page->sample->status->now_ms;
 	lanes.from_ms = page->since_ms ? *page->since_ms : lanes.to_ms - DAY_MS;
 	lanes.from_ms = MIN(lanes.from_ms, lanes.to_ms - LANE_COLUMNS);
 	lanes.starts_with_log = !page->since_ms;

@@ -7,14 +7,17 @@
 
 #include <cjson/cJSON.h>
 
+#include "view.h"
+
 /* The memory of a parsed line. */
 struct plain {
 	cJSON object, members[40];
 	char text[1024];
+	struct event event;
 };
 
-/* Returns the object that json_parse() would, but inside `plain`, so it must not be deleted. Returns NULL if the `len` bytes of
+/* Returns the event that event_parse() would, but inside `plain`, so it must not be freed. Returns NULL if the `len` bytes of
  * `line` are not such a line. They must be followed by a NUL. */
-const cJSON *plain_parse(struct plain *plain, const char *line, size_t len);
+const struct event *plain_parse(struct plain *plain, const char *line, size_t len);
 
 #endif

@@ -4,6 +4,9 @@
 #include <stdint.h>
 #include <string.h>
 
+#define EXACT_MAX                                                                                  \
+	(1ULL << 53) /* a line with a larger number is left to json_parse(), which keeps its digits */
+
 /* Returns true if all bytes are printable ASCII, and none is a backslash. It has no branch, so that it can be vectorized. */
 static bool is_plain(const char *line, size_t len)
 {
@@ -36,14 +39,14 @@ static char *member_take(char *at, cJSON *member)
 		return nullptr;
 	if (*at < '0' || *at > '9')
 		return string_take(at, &member->valuestring);
-	for (; *at >= '0' && *at <= '9' && number < UINT64_MAX / 10; at++)
+	for (; *at >= '0' && *at <= '9' && number < EXACT_MAX / 10; at++)
 		number = number * 10 + (uint64_t)(*at - '0');
 	member->type = cJSON_Number;
 	member->valuedouble = (double)number;
 	return at;
 }
 
-const cJSON *plain_parse(struct plain *plain, const char *line, size_t len)
+const struct event *plain_parse(struct plain *plain, const char *line, size_t len)
 {
 	if (len >= sizeof(plain->text) || *line != '{' || !is_plain(line, len))
 		return nullptr;
@@ -54,8 +57,12 @@ const cJSON *plain_parse(struct plain *plain, const char *line, size_t len)
 	for (cJSON *member = plain->members; member < end; member++) {
 		if (!(at = member_take(at + 1, member)))
 			break;
+		if (strcmp(at, "}") == 0) {
+			event_decode_flat(&plain->event, &plain->object);
+			return &plain->event;
+		}
 		if (*at != ',')
-			return strcmp(at, "}") == 0 ? &plain->object : nullptr;
+			break;
 		member->next = member + 1;
 	}
 	return nullptr;
