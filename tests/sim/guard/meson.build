@@ -7,8 +7,8 @@ guard_folder = '../../../tools/lokt/commands/guard'
 guard_plant = find_program('plant.py')
 guard_sources = []
 guard_planted = []
-foreach name : ['confirm.c', 'courier.c', 'early.c', 'margin.c', 'renewer.c', 'sublease.c', 'supervise.c', 'warden.c',
-    'warden_kill.c', 'warden_loop.c', 'warden_outcome.c', 'watchdog.c']
+foreach name : ['courier.c', 'margin.c', 'renewer.c', 'sublease.c', 'supervise.c', 'warden.c',
+    'warden_loop.c', 'watchdog.c']
   guard_sources += files(guard_folder / name)
   guard_planted += custom_target(input: guard_folder / name, output: 'planted_' + name,
     command: [guard_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: ['plant.py', '../../harness/helpers/planting.py'])

@@ -1,13 +1,329 @@
 /* Decides what the warden does about each event, such as a signal or a lost hold. See warden.h. */
 #include "warden.h"
 
+#include <assert.h>
 #include <sys/wait.h>
 
 #include "base/duration.h"
 #include "base/output.h"
 #include "client/mount/timed_call.h"
 #include "core/base/outcome.h"
-#include "warden_parts.h"
+
+/* ---- what all parts of a step share ---- */
+
+/* Like warden_step(), its parts only update the warden and append effects to `fx`. */
+
+#define EMIT(fx, ...) emit(fx, &(struct warden_effect){.kind = __VA_ARGS__})
+#define TELL(fx, ...) EMIT(fx, DO_TELL, .report = {.kind = __VA_ARGS__})
+
+static void emit(struct warden_effects *fx, const struct warden_effect *effect)
+{
+	assert(fx->count < sizeof(fx->list) / sizeof(*fx->list));
+	fx->list[fx->count++] = *effect;
+}
+
+/* Moves one of the warden's five state machines to the state `to`, and asserts that this transition is allowed. `next`
+ * lists the states that may follow each state. */
+static void phase_set(enum phase *phase, enum phase to)
+{
+	static const unsigned next[GUARD_GONE + 1] = {
+		[COMMAND_RUNS] = 1 << COMMAND_STOPPED | 1 << COMMAND_IN_DOUBT | 1 << COMMAND_ENDED,
+		[COMMAND_STOPPED] = 1 << COMMAND_RUNS | 1 << COMMAND_IN_DOUBT | 1 << COMMAND_ENDED,
+		[COMMAND_IN_DOUBT] = 1 << COMMAND_ENDED,
+		[JOB_LIVES] = 1 << JOB_KILLED,
+		[JOB_KILLED] = 1 << JOB_ASKED | 1 << JOB_IMMUNE,
+		[JOB_ASKED] = 1 << JOB_KILLED,
+		[JOB_IMMUNE] = 1 << JOB_KILLED,
+		[HOLD_KEPT] = 1 << HOLD_TROUBLED | 1 << HOLD_LOST,
+		[HOLD_TROUBLED] = 1 << HOLD_LOST,
+		[EARLY_UNSENT] = 1 << EARLY_AWAITED | 1 << EARLY_OVER,
+		[EARLY_AWAITED] = 1 << EARLY_OVER,
+		[GUARD_WAITS] = 1 << GUARD_KNOWS | 1 << GUARD_GONE,
+		[GUARD_KNOWS] = 1 << GUARD_LEAVES | 1 << GUARD_GONE,
+		[GUARD_LEAVES] = 1 << GUARD_GONE,
+	};
+
+	assert(to == *phase || (next[*phase] & 1U << to));
+	*phase = to;
+}
+
+/* ---- killing the job ---- */
+
+/* Decides when the warden ends the job, and with which signal. */
+
+#define AGAIN_MS 100  /* between two rounds of SIGKILL */
+#define ASKED_MS 1000 /* from SIGTERM to SIGKILL, for a parent such as sudo */
+
+/* If the command has exited by itself, excludes from the job the leftover processes that lack the hold's descriptor.
+ *
+ * A nested guard --reenter stays in the job while the hold exists. Outside the job, that guard would notice the end
+ * of the hold only after the next holder has started. Once --max-time has passed, the nested guard stays in the job
+ * even if the hold was broken. */
+static void bystanders_spare(const struct warden *warden, struct warden_effects *fx)
+{
+	if (warden->command >= COMMAND_IN_DOUBT && !warden->cut_short && warden->job == JOB_LIVES &&
+		warden->hold != HOLD_LOST)
+		EMIT(fx, DO_SPARE,
+			.nested = warden->verdict.state == STATE_HELD || warden->overtime);
+}
+
+/* Sends SIGKILL to the job, and schedules the next round. If guard is PID 1 and not about to exit, the first round
+ * also pauses the whole container. Without that pause, a busy job under a CPU limit would starve the search for its
+ * processes. A guard that is not PID 1 shares that limit with the job, so in a cluster's outage its kill may come too late,
+ * if session_ttl is below its default of a minute. */
+static void job_finish(struct warden *warden, struct warden_effects *fx)
+{
+	EMIT(fx, DO_KILL, .ask = warden->kill_ms == NEVER,
+		.pause = warden->duty->init && warden->job == JOB_LIVES && !warden->last);
+	phase_set(&warden->job, JOB_KILLED);
+	warden->kill_ms = warden->now_ms + AGAIN_MS;
+}
+
+/* Records the processes that the last kill could not signal, and schedules the next SIGKILL. */
+static void survivors_note(struct warden *warden, const struct survivors *survivors)
+{
+	const int64_t now_ms = warden->now_ms, last_ms = warden->verdict.last_ms;
+
+	warden->immune = survivors->count;
+	warden->kill_ms = now_ms + AGAIN_MS;
+	if (survivors->asked) {
+		phase_set(&warden->job, JOB_ASKED);
+		warden->kill_ms = last_ms > now_ms ? least(last_ms, now_ms + ASKED_MS)
+						   : now_ms + JOB_RELAY_MS;
+	} else if (survivors->count) {
+		phase_set(&warden->job, JOB_IMMUNE);
+	}
+}
+
+/* Sends SIGTERM to the job, and has it killed after `patience_ms`, unless that is DURATION_UNSET. */
+static void job_terminate(struct warden *warden, int64_t patience_ms, struct warden_effects *fx)
+{
+	EMIT(fx, DO_TERMINATE);
+	EMIT(fx, DO_SIGNAL, .sig = SIGCONT, .reach = REACH_NONE);
+	if (patience_ms != DURATION_UNSET)
+		warden->kill_ms = least(warden->kill_ms, warden->now_ms + patience_ms);
+}
+
+/* Returns when the job's next SIGKILL is due, or NEVER. The first SIGKILL comes no later than verdict::last_ms, even if
+ * --kill-after allows more time, so that the job ends before another holder can get the lock. */
+static int64_t kill_due_ms(const struct warden *warden)
+{
+	const bool first = warden->kill_ms != NEVER && warden->job == JOB_LIVES;
+
+	return first ? least(warden->kill_ms, warden->verdict.last_ms) : warden->kill_ms;
+}
+
+/* Returns when the job reaches its --max-time. Returns NEVER if it has no such limit, has reached it already, or has
+ * been killed. */
+static int64_t overtime_ms(const struct warden *warden)
+{
+	const struct duty *duty = warden->duty;
+
+	if (duty->max_time_ms == DURATION_NONE || warden->overtime || warden->job != JOB_LIVES)
+		return NEVER;
+	return duty->granted_ms + duty->max_time_ms;
+}
+
+/* Sends SIGTERM to a job that has reached its --max-time, and schedules its SIGKILL. */
+static void overtime_begin(struct warden *warden, struct warden_effects *fx)
+{
+	const int64_t after_ms = warden->duty->kill_after_ms;
+
+	warden->cut_short |= warden->guard == GUARD_WAITS;
+	bystanders_spare(warden, fx);
+	warden->overtime = true;
+	/* Forget a failure that was already sent, so that outcome_report() sends CODE_OVERTIME in its place. */
+	warden->outcome = OUTCOME_NONE;
+	job_terminate(warden, after_ms == DURATION_UNSET ? KILL_AFTER_MS : after_ms, fx);
+	TELL(fx, REPORT_OVERTIME);
+	EMIT(fx, DO_REVIVE); /* a stopped guard would keep the lock */
+}
+
+/* ---- the outcome ---- */
+
+/* Decides which outcome the warden reports, and when guard may return. */
+
+#define LEAVE_MS 250 /* how long guard waits for the rest of a job that was cut short */
+#define EARLY_MS (TIMED_CALL_MS / 2) /* guard's wait for the early outcome to be logged */
+
+/* The warden polls for processes that still need its descriptor. The interval doubles between these two. */
+#define FIRST_INTERVAL_MS 5
+#define LAST_INTERVAL_MS 250
+
+/* Returns guard's exit code. It is never 0 if guard has begun to end the job on its own. */
+static int exit_code(const struct warden *warden)
+{
+	const bool ended = warden->kill_ms != NEVER ||
+		(warden->hold == HOLD_LOST && warden->duty->on_lost == LOST_TERM);
+
+	if (warden->overtime)
+		return CODE_OVERTIME;
+	return ended && warden->code == CODE_OK ? CODE_ERROR : warden->code;
+}
+
+static uint32_t outcome_of(const struct warden *warden)
+{
+	if (warden->signal && !warden->overtime)
+		return OUTCOME_SIGNAL + (uint32_t)warden->signal;
+	if (warden->terminated && exit_code(warden) == CODE_OK)
+		return OUTCOME_SIGNAL + SIGTERM;
+	return OUTCOME_EXIT + (uint32_t)exit_code(warden);
+}
+
+/* Sends the job's outcome to the daemon, unless it was sent already. It sends nothing if the job runs under an existing
+ * hold (duty::reentered), because that hold belongs to somebody else, and so does its outcome. */
+static void outcome_report(struct warden *warden, struct warden_effects *fx)
+{
+	assert(warden->command >= COMMAND_IN_DOUBT);
+	if (warden->outcome != OUTCOME_NONE || warden->duty->reentered)
+		return;
+	warden->outcome = outcome_of(warden);
+	EMIT(fx, DO_OUTCOME, .outcome = warden->outcome);
+}
+
+/* Returns true if the warden must keep its descriptor of the hold for as long as the job has one. The descriptor
+ * serves to report a failure that --max-time or the hold's deadline may still cause. After --max-time, it keeps the
+ * lock for a guard --reenter that starts late. In other cases the warden closes its descriptor early, so that the
+ * release need not wait for the next descriptor_search(). */
+static bool descriptor_is_needed(const struct warden *warden)
+{
+	const struct duty *duty = warden->duty;
+
+	if (duty->reentered)
+		return false;
+	if (duty->max_time_ms != DURATION_NONE)
+		return true;
+	return warden->verdict.deadline_ms != NEVER && duty->on_lost != LOST_WARN &&
+		!duty->renewer.lease;
+}
+
+/* Returns true if the rest of the job is known to keep the lock, by its own descriptor or by the warden's. */
+static bool leftovers_keep_lock(const struct warden *warden)
+{
+	if (warden->verdict.state != STATE_HELD)
+		return false;
+	return warden->verdict.closed || warden->search_ms != NEVER ||
+		warden->now_ms >= warden->early_ms;
+}
+
+/* Has the command's outcome logged before the release, and tracks the wait for the daemon's answer. It
+ * sends the request only once the remaining processes are known to keep the lock, or after LEAVE_MS. So processes that
+ * end together with the command cause no extra log entry. */
+static void early_tend(struct warden *warden, bool trying, struct warden_effects *fx)
+{
+	const bool answered =
+		warden->early == EARLY_AWAITED && (!trying || warden->now_ms >= warden->early_ms);
+
+	if (answered || warden->duty->reentered || warden->last || warden->hold == HOLD_LOST) {
+		phase_set(&warden->early, EARLY_OVER);
+		warden->early_ms = NEVER;
+	} else if (warden->early == EARLY_UNSENT && leftovers_keep_lock(warden)) {
+		EMIT(fx, DO_EARLY, .outcome = outcome_of(warden));
+		phase_set(&warden->early, EARLY_AWAITED);
+		warden->early_ms = warden->now_ms + EARLY_MS;
+	} else if (warden->early == EARLY_UNSENT && warden->early_ms == NEVER) {
+		warden->early_ms = warden->now_ms + LEAVE_MS;
+	}
+}
+
+/* Searches for a reason to keep the warden's descriptor: a nested guard --reenter or, if descriptor_is_needed(), any process
+ * that has the lock open. A background helper often closes the lock as it starts, so the first intervals are short. */
+static void descriptor_search(struct warden *warden, struct warden_effects *fx)
+{
+	warden->interval_ms = warden->interval_ms ? least(2 * warden->interval_ms, LAST_INTERVAL_MS)
+						  : FIRST_INTERVAL_MS;
+	warden->search_ms = warden->now_ms + warden->interval_ms;
+	EMIT(fx, DO_SEARCH, .lock = descriptor_is_needed(warden));
+}
+
+/* Reports the outcome, and then closes the warden's descriptor of the hold. */
+static void descriptor_close(struct warden *warden, struct warden_effects *fx)
+{
+	warden->search_ms = NEVER;
+	outcome_report(warden, fx);
+	EMIT(fx, DO_LET_GO);
+}
+
+/* Records that guard is about to exit. `last` is true if that exit ends guard's container. */
+static void guard_leave(struct warden *warden, bool last, struct warden_effects *fx)
+{
+	phase_set(&warden->guard, GUARD_LEAVES);
+	warden->last = last;
+	if ((warden->cut_short || last) && warden->hold != HOLD_LOST)
+		warden->leave_ms = warden->now_ms + (warden->cut_short ? LEAVE_MS : 0);
+	else if (!warden->cut_short)
+		descriptor_search(warden, fx);
+}
+
+/* Closes the warden's connection to guard. If guard had not announced its exit, it was killed, so the job is killed
+ * too. */
+static void guard_detach(struct warden *warden, struct warden_effects *fx)
+{
+	if (warden->guard != GUARD_LEAVES)
+		job_finish(warden, fx);
+	EMIT(fx, DO_DETACH);
+	EMIT(fx, DO_WARN, .report.kind = REPORT_KILLED);
+	phase_set(&warden->guard, GUARD_GONE);
+	warden->leave_ms = NEVER;
+}
+
+/* Returns true if the warden has no process left to wait for or to kill. */
+static bool job_is_over(const struct warden *warden, const struct warden_event *event)
+{
+	if (event->childless || warden->hold != HOLD_LOST)
+		return event->childless || (event->releasing && event->ended);
+	if (warden->job == JOB_IMMUNE)
+		return event->running <= warden->immune;
+	/* With --on-lost term, keep waiting if --max-time is still to come, since it will end the processes that
+	 * ignored SIGTERM. */
+	const bool due = warden->duty->on_lost == LOST_TERM && overtime_ms(warden) != NEVER;
+
+	return (warden->kill_ms == NEVER && !due) || event->ended;
+}
+
+/* After the command has ended, sends guard its exit code, and later lets guard exit. If the rest of the job is due to
+ * be killed, guard gets the code only after those processes have ended. `over` is the result of job_is_over(); if it is
+ * true, the warden exits too. */
+static void guard_dismiss(struct warden *warden, bool over, struct warden_effects *fx)
+{
+	const bool lost = warden->hold == HOLD_LOST;
+	const bool doomed = warden->kill_ms != NEVER && (warden->job != JOB_IMMUNE || lost);
+	const bool kept = warden->now_ms >= warden->leave_ms && !lost &&
+		(warden->job != JOB_LIVES || !warden->last);
+
+	if (warden->guard == GUARD_WAITS && (over || !doomed)) {
+		warden->stays = !over;
+		TELL(fx, REPORT_ENDED, .code = exit_code(warden), .stays = warden->stays,
+			.outcome = warden->outcome,
+			.interrupted = warden->signal == SIGINT && warden->interrupted,
+			.terminated = warden->terminated, .stuck = warden->verdict.stuck);
+		phase_set(&warden->guard, GUARD_KNOWS);
+	}
+	if (over) {
+		EMIT(fx, DO_EXIT);
+	} else if (warden->guard == GUARD_LEAVES && warden->early != EARLY_AWAITED) {
+		if (kept && !warden->last)
+			TELL(fx, REPORT_KEPT);
+		if (kept || lost || warden->verdict.closed || warden->search_ms != NEVER)
+			guard_detach(warden, fx);
+	}
+}
+
+/* Acts on the state of the job after its command has ended. While --max-time may still turn a success into a failure, it does not
+ * report that success as the hold's outcome. An outage could keep the correction from reaching the daemon. */
+static void leftovers_judge(
+	struct warden *warden, const struct warden_event *event, struct warden_effects *fx)
+{
+	const bool over = job_is_over(warden, event);
+
+	if (over || overtime_ms(warden) == NEVER || outcome_of(warden) != OUTCOME_EXIT)
+		outcome_report(warden, fx);
+	if (!over)
+		early_tend(warden, event->trying, fx);
+	guard_dismiss(warden, over, fx);
+}
+
+/* ---- a step ---- */
 
 #define STOP_MS 500 /* from SIGTSTP to SIGSTOP */
 

@@ -13,7 +13,7 @@
  *   before guard returns.
  * - Guard is killed. The warden kills the whole job, and keeps its descriptor until the job has ended.
  *
- * If descendants keep the lock, the warden has the command's outcome logged before guard returns, see early.h.
+ * If descendants keep the lock, the warden has the command's outcome logged before guard returns (the early outcome).
  *
  * warden_step() makes all decisions of the warden, without a clock or a system call. warden_loop.c makes the calls. */
 #ifndef TOOLS_WARDEN_H
@@ -24,7 +24,7 @@
 #include "relay.h"
 
 /* The states of the warden's five state machines. A state's prefix names its machine: the command, the job, the hold, the
- * early logging of the outcome (see early.h), or the guard process. phase_set() in warden_parts.h lists the allowed
+ * early logging of the outcome, or the guard process. phase_set() in warden.c lists the allowed
  * transitions. */
 enum phase {
 	COMMAND_RUNS,
@@ -167,7 +167,7 @@ struct warden_effect {
 		DO_CHECK,
 		/* Asks the watchdog thread to send the job's `outcome` to the daemon. */
 		DO_OUTCOME,
-		/* Asks the daemon to log the command's `outcome` now, before the lock is released. See early.h. */
+		/* Asks the daemon to log the command's `outcome` now, before the lock is released. */
 		DO_EARLY,
 		/* Asks the watchdog thread to close the warden's descriptor of the hold. */
 		DO_LET_GO,

@@ -2,6 +2,7 @@
  * job runs, this loop never calls the mount and never prints, since either could block past a deadline. */
 #include <errno.h>
 #include <poll.h>
+#include <pthread.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/prctl.h>
@@ -12,16 +13,75 @@
 
 #include "base/duration.h"
 #include "base/output.h"
-#include "client/proc/process.h"
 #include "client/mount/request.h"
 #include "client/mount/timed_call.h"
+#include "client/proc/process.h"
 #include "core/base/outcome.h"
 #include "courier.h"
-#include "early.h"
+#include "duty.h"
 #include "reenter.h"
 #include "report.h"
 #include "warden.h"
 #include "warden_log.h"
+
+/* ---- the early outcome ---- */
+
+/* Asks the daemon to log a command's outcome before the lock is released. The warden sends this "early outcome" when the
+ * command has ended but its descendants keep the lock. In a cluster the request waits for etcd, so it gets its own
+ * thread, where it cannot delay the renewals and checks of the hold.
+ *
+ * If guard later kills those descendants, the hold normally ends with `exit` 124 or 1. But the log keeps the command's own
+ * outcome if they all hide their descriptors in /proc. It may also keep it if the command had failed, because replacing that
+ * failure takes a second report, which may never reach the daemon during an outage. That run is recorded as failed either way. */
+
+struct early {
+	const struct duty *duty;
+	const struct watchdog *watchdog; /* supplies the mount and the lock's name */
+	uint32_t outcome;
+	/* True until the first attempt to send the outcome to the daemon has returned. The eventfd watchdog::news then
+	 * becomes readable. */
+	_Atomic bool trying;
+};
+
+#define RETRY_MS 250
+
+/* Asks the daemon once to log the early outcome. Returns false if that failed and a retry may succeed. */
+static bool attempt(const struct early *early)
+{
+	const struct watchdog *watchdog = early->watchdog;
+	const int err = hold_report_early(
+		&early->duty->hold, &watchdog->mount, watchdog->name, early->outcome);
+
+	return err == 0 || err == ESTALE || err == EPERM || err == EINVAL || err == EROFS;
+}
+
+static void *early_run(void *data)
+{
+	struct early *early = data;
+	bool done = attempt(early);
+
+	early->trying = false;
+	eventfd_write(early->watchdog->news, 1);
+	while (!done) {
+		usleep(RETRY_MS * 1000);
+		done = attempt(early);
+	}
+	return NULL;
+}
+
+/* Starts a thread that asks the daemon to log `outcome` now. The thread retries until the daemon has answered or the
+ * process ends, and prints nothing. */
+static void early_start(struct early *early, uint32_t outcome)
+{
+	pthread_t thread;
+
+	early->outcome = outcome;
+	early->trying = true;
+	if (pthread_create(&thread, NULL, early_run, early) != 0)
+		early->trying = false;
+}
+
+/* ---- the loop ---- */
 
 #define STEP(loop, ...) step(loop, &(struct warden_event){.kind = __VA_ARGS__})
 

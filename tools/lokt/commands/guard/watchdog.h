@@ -68,7 +68,7 @@ struct verdict {
  *	busy_ms      watchdog     before and after each check                     _Atomic
  *	published    watchdog     in watchdog_publish()                           a mutex
  *
- * The main thread and the thread of early.h may also read the members that never change after watchdog_init(). All other
+ * The main thread and the thread of the early outcome may also read the members that never change after watchdog_init(). All other
  * members belong to the watchdog's thread.
  *
  * The guard process and the courier (see courier.h) each have their own copy of this struct and no second thread, so they
