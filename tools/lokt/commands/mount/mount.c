@@ -1,8 +1,8 @@
 /* lokt mount: starts a mount, unless one that this user can use is running already. */
-#include "base/commands.h"
-
+#include <errno.h>
 #include <fcntl.h>
 #include <linux/capability.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +11,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "at_boot.h"
 #include "base/args.h"
+#include "base/commands.h"
 #include "base/output.h"
 #include "base/str.h"
 #include "base/system.h"
@@ -20,15 +22,54 @@
 #include "client/setup/own_point.h"
 #include "client/setup/remount.h"
 #include "client/setup/setup.h"
-#include "at_boot.h"
 #include "client/view/view.h"
+#include "core/base/password.h"
 #include "launch.h"
-#include "operand.h"
 #include "own_systemd.h"
 #include "own_unit.h"
 #include "service.h"
 #include "shown_options.h"
 #include "unit_file.h"
+
+/* ---- the operand ---- */
+
+/* Checks the operand DIR of `lokt mount`. The command creates DIR if it is missing, so a mistake such as
+ * `lokt mount status` must be refused. */
+
+/* Returns true if loktfs judges that `word` is a stray part of the options, as when a space was typed instead of a
+ * comma. loktfs then prints the error. The first `len` bytes of `options` came before `word` on the command line. */
+static bool continues(const char *options, int len, const char *word)
+{
+	static char before[LAUNCH_OPTIONS], unused[LAUNCH_OPTIONS];
+
+	snprintf(before, sizeof(before), "%.*s", len, options);
+	return program_call(
+		       ARGV("loktfs", "--options", "-o", options + len, "-o", before, word, "/"),
+		       unused, sizeof(unused), false) == CODE_USAGE;
+}
+
+/* Checks the operand DIR of `lokt mount`. Returns false after a message if DIR looks like a subcommand or a mount option,
+ * or if --mount is given too. `flag` is the value of --mount, and `options` is the value of -o. Either may be NULL. */
+static bool operand_accept(const struct args *args, const char *flag, const char *options)
+{
+	const char *text = args->operands[0];
+	const bool is_new = access(text, F_OK) != 0 && errno == ENOENT;
+	char needle[16], shown[PASSWORD_HIDE_ROOM];
+
+	snprintf(needle, sizeof(needle), " %.12s ", text);
+	if (flag)
+		args_refuse(args, "DIR is given twice; leave --mount out");
+	else if (is_new && text[strcspn(text, "=/")] == '=')
+		args_refuse(args, "'%s' is no DIR; options follow -o", password_hide(text, shown));
+	else if (is_new && strstr(" status list ls help start stop restart boot ", needle))
+		args_refuse(
+			args, "it has no subcommands; for a folder of that name write ./%s", text);
+	else
+		return !is_new || !args->listed || !continues(options, args->listed, text);
+	return false;
+}
+
+/* ---- the command ---- */
 
 /* Takes a file lock, held until this process ends, so that this user's `lokt mount` commands run one at a time.
  * Otherwise two commands could find the same dead mount, and the second could detach the first one's replacement. If

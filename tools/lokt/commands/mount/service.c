@@ -10,13 +10,81 @@
 
 #include "base/json.h"
 #include "base/output.h"
+#include "base/spelling.h"
 #include "base/system.h"
+#include "client/setup/remount.h"
 #include "client/setup/setup.h"
 #include "core/base/mount_advice.h"
 #include "ctrl_c.h"
-#include "dropped_options.h"
+#include "launch.h"
+#include "shown_options.h"
 #include "unit_file.h"
 #include "unit_progress.h"
+
+/* ---- dropped options ---- */
+
+/* Tells an admin which options the system unit loses when `lokt mount` rewrites its drop-in file. */
+
+/* The start of the drop-in's line with the options. */
+#define DROP_IN_OPTIONS "Environment=\"OPTIONS=-o "
+
+/* Decodes and returns the next character of a text that unit_file_quote() has escaped, and advances `*at`. Returns '\0'
+ * at the end. */
+static char unquoted_next(const char **at)
+{
+	unsigned byte;
+	int len = 0;
+
+	if (!**at || **at == '"')
+		return '\0';
+	if (sscanf(*at, "\\x%2x%n", &byte, &len) == 1) {
+		*at += len;
+		return (char)byte;
+	}
+	if (strncmp(*at, "%%", 2) == 0)
+		++*at;
+	return *(*at)++;
+}
+
+/* Extracts the mount options from the text of a drop-in file. It undoes two layers of escaping: that of the unit file,
+ * and the backslashes that keep systemd from splitting $OPTIONS into words. */
+static void options_read(char options[LAUNCH_OPTIONS], const char *drop_in)
+{
+	const char *at = strstr(drop_in, "\n" DROP_IN_OPTIONS);
+	size_t len = 0;
+
+	at = at ? at + strlen("\n" DROP_IN_OPTIONS) : "";
+	for (char next; len + 1 < LAUNCH_OPTIONS && (next = unquoted_next(&at));)
+		options[len++] = next == '\\' ? unquoted_next(&at) : next;
+	options[len] = '\0';
+}
+
+static bool keeps_all(const struct launch *launch, const char *options)
+{
+	for (const char *at = options; *at; at += strcspn(at, ","), at += *at == ',')
+		if (!options_have(launch->options, at, strcspn(at, ",")))
+			return false;
+	return true;
+}
+
+/* `drop_in` is the earlier text of that file. If it has an option that launch::options lacks, prints the commands that
+ * bring back all of the earlier options. */
+static void dropped_options_say(const struct launch *launch, const char *drop_in)
+{
+	char options[LAUNCH_OPTIONS], point[WORD_QUOTED];
+
+	options_read(options, drop_in);
+	if (keeps_all(launch, options))
+		return;
+	const char *lokt = remount_words("lokt", true);
+
+	word_quote(point, launch->point);
+	say("the systemd unit had options from an earlier mount, and this mount does not use them; "
+	    "to mount with them again:\t%s unmount %s && %s mount --boot %s -o %s",
+		lokt, point, lokt, point, options_quote(options));
+}
+
+/* ---- the unit ---- */
 
 /* This name sorts before the override.conf of `systemctl edit`, so an admin's edits take precedence. */
 #define DROP_IN "lokt-mount.conf"

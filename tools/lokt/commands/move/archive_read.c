@@ -1,7 +1,11 @@
 /* Reads an export into a struct archive, and makes all checks that do not need the mount. See archive.h. */
+#include <ctype.h>
 #include <fnmatch.h>
 #include <inttypes.h>
+#include <openssl/evp.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/types.h>
 
 #include "archive.h"
 #include "base/json.h"
@@ -10,9 +14,116 @@
 #include "core/base/duration.h"
 #include "core/base/err.h"
 #include "core/base/path.h"
+#include "core/base/text.h"
 #include "core/base/word.h"
-#include "item.h"
 #include "tree.h"
+
+/* ---- the members of an object ---- */
+
+/* Reads and validates the members of one JSON object in an export. An error does not stop the reading: the first member
+ * that is missing or invalid is recorded in item::bad. */
+
+/* A JSON object of an export that is being read, and the first error found in it. */
+struct item {
+	const cJSON *json;
+	const char *bad; /* the key of the first JSON member that is missing or invalid, or NULL */
+};
+
+#define BASE64 "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
+
+/* Records the JSON member `key` as invalid if `ok` is false. Only the first invalid member is kept, in item::bad. */
+static void item_require(struct item *item, const char *key, bool ok)
+{
+	if (!ok && !item->bad)
+		item->bad = key;
+}
+
+/* Returns the member `key` of the item's JSON object, or NULL if it is missing. */
+static const cJSON *item_member(const struct item *item, const char *key)
+{
+	return cJSON_GetObjectItemCaseSensitive(item->json, key);
+}
+
+/* Returns true if `value` is a whole number from `least` to `most`. */
+static bool value_is_whole(const cJSON *value, int64_t least, int64_t most)
+{
+	return cJSON_IsNumber(value) && value->valuedouble >= (double)least &&
+		value->valuedouble <= (double)most &&
+		value->valuedouble == (double)(int64_t)value->valuedouble;
+}
+
+/* Returns the JSON member `key` if it is a whole number from `least` to `most`. Otherwise records the error in `item`,
+ * and returns `least`. */
+static int64_t item_number(struct item *item, const char *key, int64_t least, int64_t most)
+{
+	const bool ok = value_is_whole(item_member(item, key), least, most);
+
+	item_require(item, key, ok);
+	return ok ? json_int(item->json, key, 0) : least;
+}
+
+/* Returns the JSON member `key` as a uid or a gid. Records an error in `item` if it is missing or out of range. */
+static uint32_t item_id(struct item *item, const char *key)
+{
+	return (uint32_t)item_number(item, key, 0, UINT32_MAX - 1);
+}
+
+/* Returns the time in the JSON member `key`, in ms since 1970. Records an error in `item` if it is missing or invalid. */
+static int64_t item_time(struct item *item, const char *key)
+{
+	const int64_t ms = json_time(item->json, key);
+
+	item_require(item, key, ms > 0);
+	return ms;
+}
+
+/* Decodes the percent-encoded JSON member `key` into the string `out`, which has `room` bytes. Records an error in `item`
+ * if the result is empty, malformed or too long. */
+static void item_bytes(struct item *item, const char *key, char *out, size_t room)
+{
+	const char *at = json_text(item->json, key);
+	size_t len = 0;
+
+	for (; *at && len + 1 < room; len++) {
+		if (*at != '%') {
+			out[len] = *at++;
+		} else if (isxdigit((unsigned char)at[1]) && isxdigit((unsigned char)at[2])) {
+			out[len] = (char)strtol((char[]){at[1], at[2], '\0'}, NULL, 16);
+			at += 3;
+		} else {
+			break;
+		}
+	}
+	out[len] = '\0';
+	item_require(item, key, !*at && len > 0 && strlen(out) == len);
+}
+
+/* Decodes the item's member "base64" into `data`, which must be empty. */
+static void item_contents(struct item *item, struct text *data)
+{
+	const char *text = json_text(item->json, "base64");
+	const size_t digits = strspn(text, BASE64), pad = strspn(text + digits, "=");
+
+	item_require(item, "base64",
+		cJSON_IsString(item_member(item, "base64")) && !text[digits + pad] && pad <= 2 &&
+			(digits + pad) % 4 == 0);
+	if (!item->bad && digits && text_reserve(data, (digits + pad) / 4 * 3 + 1))
+		data->len = (size_t)EVP_DecodeBlock((unsigned char *)data->data,
+				    (const unsigned char *)text, (int)(digits + pad)) -
+			pad;
+}
+
+/* Returns the file permissions in the JSON member "mode". Records an error in `item` unless they are four octal
+ * digits. */
+static mode_t item_mode(struct item *item)
+{
+	const char *mode = json_text(item->json, "mode");
+
+	item_require(item, "mode", strlen(mode) == 4 && strspn(mode, "01234567") == 4);
+	return (mode_t)strtol(mode, NULL, 8);
+}
+
+/* ---- the export ---- */
 
 /* The limit for a file's times, in seconds. The mount stores them as nanoseconds in 63 bits. */
 #define SECONDS_MAX 9223372035

@@ -3,7 +3,9 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <search.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>
@@ -13,12 +15,186 @@
 #include "base/lines.h"
 #include "base/moment.h"
 #include "base/output.h"
+#include "client/cluster.h"
 #include "client/freeze.h"
 #include "client/log/history.h"
 #include "client/records.h"
 #include "client/view/view.h"
-#include "holds.h"
+#include "core/base/outcome.h"
+#include "core/base/run_label.h"
 #include "line.h"
+#include "run.h"
+
+/* ---- the holders, waiters and freezes of the status ---- */
+
+/* Converts each current holder, waiter and freeze in status.json to a struct run. */
+
+/* Initializes `run` with what holders, waiters and freezes have in common. */
+static void run_fill(
+	struct run *run, enum run_state state, const struct origin *by, const char *names)
+{
+	*run = (struct run){.state = state,
+		.waited_ms = RUN_UNKNOWN,
+		.held_ms = RUN_UNKNOWN,
+		.pid = (uint32_t)by->pid,
+		.uid = (uint32_t)by->uid};
+	snprintf(run->names, sizeof(run->names), "%s", names);
+	snprintf(run->owner, sizeof(run->owner), "%s", by->owner);
+	snprintf(run->host, sizeof(run->host), "%s", by->host);
+}
+
+static void party_fill(struct run *run, enum run_state state, const struct party *party)
+{
+	run_fill(run, state, &party->by, party->names);
+	run->token = (uint64_t)party->token;
+	run->take = party->take > 1 ? (uint32_t)party->take : 0;
+	run->shared = party->shared;
+	run->group = view_count(party->group) > 1;
+	snprintf(run->no_run_of, sizeof(run->no_run_of), "%s", party->no_run_of);
+}
+
+static void lock_visit(const struct lock_view *lock, int64_t now_ms, present_visit *see, void *data)
+{
+	struct run run;
+
+	view_each(item, lock, holders) {
+		party_fill(&run, RUN_HELD, item);
+		run.lost = item->state == PARTY_LOST_RUN;
+		run.held_ms = MAX(item->age_ms, 0);
+		run.at_ms = stamp_ms(item->acquired_ts);
+		see(lock->name, &run, data);
+	}
+	view_each(item, lock, waiters) {
+		party_fill(&run, RUN_WAITING, item);
+		run.waited_ms = MAX(item->waited_ms, 0);
+		run.at_ms = now_ms;
+		see(lock->name, &run, data);
+	}
+}
+
+/* Calls `see` for each freeze, holder and waiter in `status`. `now_ms` is the time of that
+ * status, in ms since 1970. */
+static void present_each(
+	const struct mount_view *status, int64_t now_ms, present_visit *see, void *data)
+{
+	struct run run;
+
+	view_each(item, status, freezes) {
+		run_fill(&run, RUN_FROZEN, &item->by, item->name);
+		run.spares = item->spares;
+		run.at_ms = item->since_ms;
+		run.held_ms = now_ms > run.at_ms ? now_ms - run.at_ms : 0;
+		snprintf(run.detail, sizeof(run.detail), "%s", item->reason);
+		snprintf(run.label, sizeof(run.label), "%s", item->label);
+		see(run.names, &run, data);
+	}
+	view_each(item, status, locks)
+		lock_visit(item, now_ms, see, data);
+}
+
+/* ---- the holds that have not ended ---- */
+
+/* Remembers each hold from its grant to its end, while the audit log is read. The line that ends a hold does not repeat
+ * what the earlier lines said about that hold. If a locked file is renamed, its grant has the old path, and its end the new. */
+
+/* The set of holds whose end has not been read from the log yet. Initialize it with zeros. */
+struct holds {
+	void *tree; /* the root of a tsearch(3) tree of the holds, ordered by token */
+};
+
+struct known_hold {
+	uint64_t token;
+	uint32_t outcome; /* reported before the hold ended, or OUTCOME_NONE */
+	bool job;         /* true unless the log shows that the hold is a lease */
+	bool grant_unread;
+};
+
+static int token_compare(const void *left, const void *right)
+{
+	const struct known_hold *a = left, *b = right;
+
+	return (a->token > b->token) - (a->token < b->token);
+}
+
+static struct known_hold *hold_find(const struct holds *holds, uint64_t token)
+{
+	struct known_hold **found =
+		tfind(&(struct known_hold){.token = token}, &holds->tree, token_compare);
+
+	return found ? *found : NULL;
+}
+
+/* Remembers a hold's grant, or an outcome that was reported before the hold ended. `hold` is the hold's entry, or NULL
+ * if it has none yet. Returns false if there is no memory. */
+static bool hold_keep(struct holds *holds, struct known_hold *hold, const struct run *run)
+{
+	const struct known_hold news = {run->token, run->outcome, !run->lease, run->grant_unread};
+
+	if (hold) {
+		*hold = news;
+		return true;
+	}
+	if (!(hold = malloc(sizeof(*hold))))
+		return false;
+	*hold = news;
+	if (tsearch(hold, &holds->tree, token_compare))
+		return true;
+	free(hold);
+	return false;
+}
+
+/* Returns true if `end` shows that a job lost its lock: the hold expired or was broken, or its host went down. An
+ * ordinary lease is not a job, so its expiry or break is no loss. The line that ends a hold does not say whether it was
+ * such a lease, so this looks at the grant (`hold`) and at the owner label. */
+static bool is_lost(const struct run *end, const struct known_hold *hold)
+{
+	if (end->state == RUN_EXPIRED || end->state == RUN_BROKEN)
+		return (hold && hold->job) || label_has_run(end->owner);
+	return strcmp(end->reason, "gone") == 0 || strcmp(end->reason, "reboot") == 0;
+}
+
+/* Completes `end`, the end of a hold, from the hold's earlier log lines. `hold` is NULL if there are none. A success
+ * that was reported earlier remains the outcome, unless `end` has an outcome of its own or the lock was lost. */
+static void end_complete(struct run *end, const struct known_hold *hold)
+{
+	const uint32_t early = hold ? hold->outcome : OUTCOME_NONE;
+
+	end->lost = end->outcome == OUTCOME_NONE && is_lost(end, hold);
+	end->lingered = !hold || early != OUTCOME_NONE;
+	if (end->outcome == OUTCOME_NONE && !end->lost)
+		end->outcome = early;
+}
+
+/* Remembers a hold when `run` is its grant or reports its exit code. When `run` is the end or the current status of a
+ * hold, adds what was remembered, such as that exit code, to `run`. Returns false if there is no memory. */
+static bool holds_note(struct holds *holds, struct run *run)
+{
+	if (run->state > RUN_HELD)
+		return true;
+	struct known_hold *hold = hold_find(holds, run->token);
+
+	run->grant_unread = run->state != RUN_GRANTED && (!hold || hold->grant_unread);
+	if (run->state == RUN_GRANTED || run->state == RUN_OUTCOME)
+		return hold_keep(holds, hold, run);
+	run->counted = hold && hold->outcome > OUTCOME_EXIT;
+	if (run->counted)
+		run->outcome = hold->outcome;
+	if (run->state == RUN_HELD)
+		return true;
+	end_complete(run, hold);
+	if (hold)
+		tdelete(hold, &holds->tree, token_compare);
+	free(hold);
+	return true;
+}
+
+static void holds_finish(struct holds *holds)
+{
+	tdestroy(holds->tree, free);
+	holds->tree = NULL;
+}
+
+/* ---- a pass over the log ---- */
 
 #define REACH_LEAST (256 * 1024) /* bytes of the first trial pass */
 #define REACH_GROWTH 8

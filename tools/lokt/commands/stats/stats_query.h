@@ -10,9 +10,12 @@
 #define TOOLS_STATS_QUERY_H
 
 #include "client/mount/target.h"
-#include "present.h"
 #include "recent_runs.h"
 #include "tally.h"
+
+/* A callback that receives a hold, a wait or another event at the lock `name`. For a group of locks (a+b) it is called
+ * once for each lock. */
+typedef void present_visit(const char *name, const struct run *run, void *data);
 
 /* Describes the part of the audit log that was read: which period it covers, and whether it has gaps. Times are milliseconds since 1970, or 0 if the
  * log is empty. */

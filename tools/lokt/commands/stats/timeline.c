@@ -2,10 +2,10 @@
  * report.h. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
-#include "axis.h"
 #include "base/duration.h"
 #include "base/output.h"
 #include "base/prose.h"
@@ -13,7 +13,104 @@
 #include "cell.h"
 #include "client/freeze.h"
 #include "client/mount/label.h"
+#include "recent_runs.h"
 #include "report.h"
+
+/* ---- the axis ---- */
+
+/* Maps times to screen columns for the timeline of `lokt stats NAME`. An idle period between two runs gets at most one
+ * column. Otherwise each run of a nightly job would shrink to a dot. */
+
+struct axis {
+	struct span {
+		int64_t from_ms, to_ms;
+	} spans[2 * RECENT_RUNS_SHOWN]; /* the periods with a run, sorted and not overlapping */
+	size_t count;
+	int64_t unit_ms; /* the time that one column stands for */
+	bool shortened;  /* true if an idle period was cut down to one column */
+};
+
+/* Returns the period from the start of a run's wait to the end of the run's hold. */
+static struct span axis_span(const struct run *run)
+{
+	return (struct span){
+		run->at_ms - (run->waited_ms > 0 ? run->waited_ms : 0), run_end_ms(run)};
+}
+
+static int span_compare(const void *left, const void *right)
+{
+	const struct span *a = left, *b = right;
+
+	return (a->from_ms > b->from_ms) - (a->from_ms < b->from_ms);
+}
+
+static void spans_collect(struct axis *axis, const struct recent_runs *recent)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < recent->count; i++) {
+		struct span span = axis_span(&recent->shown[i]->run);
+
+		if (recent->shown[i]->run.state == RUN_REFUSED) { /* first and last refusal */
+			axis->spans[count++] =
+				(struct span){span.from_ms, recent->shown[i]->run.at_ms};
+			span.from_ms = span.to_ms;
+		}
+		axis->spans[count++] = span;
+	}
+	qsort(axis->spans, count, sizeof(*axis->spans), span_compare);
+	axis->count = 1;
+	for (size_t i = 1; i < count; i++) {
+		struct span *last = &axis->spans[axis->count - 1];
+
+		if (axis->spans[i].from_ms > last->to_ms)
+			axis->spans[axis->count++] = axis->spans[i];
+		else if (axis->spans[i].to_ms > last->to_ms)
+			last->to_ms = axis->spans[i].to_ms;
+	}
+}
+
+/* Returns the time from the start of the axis to `ms`. Each idle period between two runs counts as at most one column's
+ * time (axis::unit_ms). */
+static int64_t offset_of(const struct axis *axis, int64_t ms)
+{
+	int64_t offset = ms - axis->spans[0].from_ms;
+
+	for (size_t i = 1; i < axis->count && axis->spans[i].from_ms <= ms; i++) {
+		const int64_t idle = axis->spans[i].from_ms - axis->spans[i - 1].to_ms;
+
+		offset -= idle > axis->unit_ms ? idle - axis->unit_ms : 0;
+	}
+	return offset;
+}
+
+/* Chooses the finest scale at which `recent->shown` fits into `columns`. `recent->shown` must not be empty. */
+static void axis_fit(struct axis *axis, const struct recent_runs *recent, int columns)
+{
+	spans_collect(axis, recent);
+
+	const int64_t end_ms = axis->spans[axis->count - 1].to_ms;
+	const int64_t whole_ms = end_ms - axis->spans[0].from_ms;
+	int64_t low = 1, high = whole_ms + 1;
+
+	while (low < high) {
+		axis->unit_ms = low + (high - low) / 2;
+		if (offset_of(axis, end_ms) / axis->unit_ms < columns)
+			high = axis->unit_ms;
+		else
+			low = axis->unit_ms + 1;
+	}
+	axis->unit_ms = high;
+	axis->shortened = offset_of(axis, end_ms) < whole_ms;
+}
+
+/* Returns the timeline's screen column for the time `ms`, counting from 0. `ms` must lie within one of axis::spans. */
+static int axis_column(const struct axis *axis, int64_t ms)
+{
+	return (int)(offset_of(axis, ms) / axis->unit_ms);
+}
+
+/* ---- the timeline ---- */
 
 #define LABEL_TEXT 640
 #define BAR_MAX 120

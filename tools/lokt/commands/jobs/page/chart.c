@@ -3,8 +3,10 @@
 
 #include <assert.h>
 #include <inttypes.h>
+#include <stdint.h>
 #include <string.h>
 #include <sys/param.h>
+#include <time.h>
 
 #include "base/moment.h"
 #include "base/output.h"
@@ -12,7 +14,80 @@
 #include "client/mount/label.h"
 #include "commands/jobs/words.h"
 #include "commands/stats/cell.h"
-#include "ticks.h"
+#include "markup.h"
+
+/* ---- the time axis ---- */
+
+/* Prints the time axis of the web page's timeline. */
+
+#define TICKS 8
+/* No tick is drawn within this many thousandths of either end of the axis, where its label would not fit. */
+#define MARGIN 80
+#define MINUTE 60
+#define HOUR (60 * MINUTE)
+#define DAY (24 * HOUR)
+
+/* Returns the seconds between two ticks. */
+static int64_t step_choose(int64_t span_ms)
+{
+	static const int steps[] = {1, 2, 5, 15, 30, MINUTE, 2 * MINUTE, 5 * MINUTE, 15 * MINUTE,
+		30 * MINUTE, HOUR, 2 * HOUR, 3 * HOUR, 6 * HOUR, 12 * HOUR};
+	int64_t step = DAY;
+
+	for (size_t i = 0; i < sizeof(steps) / sizeof(*steps); i++)
+		if (span_ms <= steps[i] * 1000LL * TICKS)
+			return steps[i];
+	while (span_ms > step * 1000 * TICKS)
+		step *= 2;
+	return step;
+}
+
+static const char *format_choose(int64_t step, const struct tm *local)
+{
+	if (step < MINUTE)
+		return "%T";
+	if (step > 32 * DAY)
+		return "%b %Y";
+	return step >= DAY || (local->tm_hour == 0 && local->tm_min == 0) ? "%b %e" : "%R";
+}
+
+static struct tm local_of(int64_t seconds)
+{
+	const time_t time = (time_t)seconds;
+	struct tm local = {0};
+
+	localtime_r(&time, &local);
+	return local;
+}
+
+/* Prints up to eight ticks on the time axis, at round local times. `part` names the HTML template for one tick. `from_ms`
+ * and `to_ms` are the ends of the axis, in ms since 1970.
+ *
+ * If the ticks are more than an hour apart, each uses the UTC offset of its own time, since daylight saving time may
+ * begin or end between two ticks. */
+static void ticks_put(struct markup *markup, const char *part, int64_t from_ms, int64_t to_ms)
+{
+	const int64_t step = step_choose(to_ms - from_ms);
+	const int64_t offset = local_of(from_ms / 1000).tm_gmtoff;
+	char x[32], label[32];
+
+	assert(from_ms < to_ms);
+	for (int64_t wall = (from_ms / 1000 + offset) / step * step; wall - offset <= to_ms / 1000;
+		wall += step) {
+		const int64_t at =
+			wall - (step > HOUR ? local_of(wall - offset).tm_gmtoff : offset);
+		const int64_t permille = (at * 1000 - from_ms) * 1000 / (to_ms - from_ms);
+		const struct tm local = local_of(at);
+
+		if (permille < MARGIN || permille > 1000 - MARGIN)
+			continue;
+		snprintf(x, sizeof(x), "%d.%d%%", (int)permille / 10, (int)permille % 10);
+		strftime(label, sizeof(label), format_choose(step, &local), &local);
+		MARKUP(markup, part, {"x", x}, {"label", label});
+	}
+}
+
+/* ---- the chart ---- */
 
 /* A lane, which is one job's timeline, is 26 SVG units high. The y coordinate grows downwards. */
 #define FLOOR 20 /* the y coordinate of the bottom of the bars */

@@ -1,7 +1,7 @@
 /* lokt jobs --html: prints the board as one web page. To understand this folder, start here.
  *
- * cards.h prints the jobs in trouble. lanes.h reads the audit log into a timeline, and chart.h prints the table of jobs
- * with that timeline. The HTML comes from the templates in page.html, through markup.h. */
+ * lanes.h reads the audit log into a timeline, and chart.h prints the table of jobs with that timeline. The HTML
+ * comes from the templates in page.html, through markup.h. */
 #ifndef TOOLS_PAGE_PAGE_H
 #define TOOLS_PAGE_PAGE_H
 
