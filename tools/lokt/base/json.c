@@ -221,11 +221,6 @@ bool json_true(const cJSON *object, const char *key)
 	return cJSON_IsTrue(json_member(object, key));
 }
 
-int json_count(const cJSON *object, const char *key)
-{
-	return cJSON_GetArraySize(json_member(object, key));
-}
-
 int64_t json_integer(const cJSON *item, int64_t otherwise)
 {
 	if (!cJSON_IsNumber(item) || item->valuedouble < -9e18 || item->valuedouble > 9e18)

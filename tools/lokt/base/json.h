@@ -43,9 +43,6 @@ bool json_is(const cJSON *object, const char *key, const char *text);
 /* Returns true if this member is true. */
 bool json_true(const cJSON *object, const char *key);
 
-/* Returns the length of a member that is an array, or 0 if there is none. */
-int json_count(const cJSON *object, const char *key);
-
 /* Returns the value of a number, or `otherwise` if `item` is none. */
 int64_t json_integer(const cJSON *item, int64_t otherwise);
 

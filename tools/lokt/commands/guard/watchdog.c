@@ -27,6 +27,19 @@
 #include "core/base/outcome.h"
 #include "renewer.h"
 
+/* Protects watchdog::published, and is held only to copy it. A process has one watchdog. The courier process (see
+ * courier.h) must not take this mutex, since the mutex may have been locked when the courier was forked. */
+static pthread_mutex_t publishing = PTHREAD_MUTEX_INITIALIZER;
+
+/* Publishes the hold's state and deadlines (watchdog::known), so that watchdog_verdict() returns them. The watchdog
+ * thread calls this after each change. */
+static void watchdog_publish(struct watchdog *watchdog)
+{
+	pthread_mutex_lock(&publishing);
+	watchdog->published = watchdog->known;
+	pthread_mutex_unlock(&publishing);
+}
+
 /* ---- confirming the hold ---- */
 
 /* Confirms and renews the job's hold through calls to the mount, and works out when the hold would count as lost. The
@@ -316,20 +329,9 @@ static int confirm_begin(struct watchdog *watchdog)
 
 /* ---- the thread ---- */
 
-/* Protects watchdog::published, and is held only to copy it. A process has one watchdog. The courier process (see
- * courier.h) must not take this mutex, since the mutex may have been locked when the courier was forked. */
-static pthread_mutex_t publishing = PTHREAD_MUTEX_INITIALIZER;
-
 /* The watchdog's thread holds this mutex while it works, and frees it while it sleeps. watchdog_halt() takes the mutex to
  * keep that thread asleep. */
 static pthread_mutex_t checking = PTHREAD_MUTEX_INITIALIZER;
-
-void watchdog_publish(struct watchdog *watchdog)
-{
-	pthread_mutex_lock(&publishing);
-	watchdog->published = watchdog->known;
-	pthread_mutex_unlock(&publishing);
-}
 
 /* Publishes the verdict, and wakes the main thread. */
 static void announce(struct watchdog *watchdog)

@@ -142,10 +142,6 @@ void watchdog_wake(const struct watchdog *watchdog);
  * the thread is stuck in a call to the daemon. Returns false while the thread works. */
 bool watchdog_halt(const struct watchdog *watchdog);
 
-/* Publishes the hold's state and deadlines (watchdog::known), so that watchdog_verdict() returns them. The watchdog
- * thread calls this after each change. */
-void watchdog_publish(struct watchdog *watchdog);
-
 /* Returns what the watchdog's thread has last published about the hold. It never calls the mount. */
 struct verdict watchdog_verdict(const struct watchdog *watchdog);
 
