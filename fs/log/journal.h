@@ -30,7 +30,7 @@ struct journal {
 	uint64_t down_ns;          /* since when it cannot */
 	uint64_t looked_ns;        /* when the log was last looked for */
 	uint64_t rotate_ns;        /* not to try a new file before … */
-	uint64_t takeover_ns;      /* … nor another log: see takeover.h */
+	uint64_t takeover_ns;      /* … nor another log: see log_take_over() */
 	int write_err, rotate_err; /* why that failed last; 0: it did not */
 	uint64_t told_ns;          /* when the first of them was told */
 	bool told;                 /* and not yet that it is over */
