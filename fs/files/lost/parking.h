@@ -1,6 +1,6 @@
 /* Parks waiters: keeps them on their host, outside the engine's queues, so that they hold up no other host. A waiter is
  * parked while its host has no session, or while a lock that was lost with a session is in its way (note.h). When a
- * session ends, all its waiters are parked. A delayed refusal waits here too; see locks/late_refusal.h. */
+ * session ends, all its waiters are parked. A delayed refusal waits here too; see locks/lease_open.c. */
 #ifndef FS_PARKING_H
 #define FS_PARKING_H
 
