@@ -43,25 +43,9 @@ void file_lock_release(struct daemon *daemon, struct carry_file *file);
 /* Returns the key by which the engine identifies the locks taken through an open file. Its field `owner` is left 0. */
 struct locker locker_of(const struct daemon *daemon, const struct carry_file *file);
 
-/* Translates a flock(2) or fcntl(2) call into the spec of a lock request for the engine. */
-void lock_spec(const struct daemon *daemon, const struct lock_call *call, struct spec *spec);
-
-/* Builds the engine's event for a flock(2) or fcntl(2) call. The caller must set event::kind. Also marks the open file
- * as one that may have locks. */
-struct event lock_event(
-	const struct daemon *daemon, const struct lock_call *call, struct carry_file *file);
-
-/* Returns the number of the cluster session that granted an open file's locks, or 0. If that is the present session and
- * the locks have all ended, first resets carry_file::session to 0. */
-uint32_t lock_session(const struct daemon *daemon, struct carry_file *file);
-
 /* Fails a request that concerns a lock on the file `inode` with the errno `error`, and remembers the refusal for the
  * file "why". */
 void lock_refuse(struct daemon *daemon, fuse_req_t req, int error, enum deed deed, uint64_t inode);
-
-/* Fails a flock(2) or fcntl(2) call with the errno for `err`. Remembers the refusal, and any lock that is in the way,
- * for the file "why". */
-void call_refuse(struct daemon *daemon, fuse_req_t req, enum err err, const struct lock_call *call);
 
 /* Refuses a write with EIO if the lock of its open file is lost, and then returns true. In a cluster that check is made
  * when the write is committed, so this function only notes the lock's session for it, in host::call. Writes to a file
