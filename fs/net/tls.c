@@ -1,8 +1,6 @@
 /* See tls.h. */
 #include "tls.h"
 
-#include "core/base/text.h"
-
 #include <errno.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
@@ -11,6 +9,8 @@
 #include <stdbool.h>
 #include <stdlib.h>
 #include <time.h>
+
+#include "core/base/text.h"
 
 #define RECORD_BYTES 16384
 
