@@ -41,7 +41,7 @@ follow() {
 for command in guard cron lock unlock freeze unfreeze wait stats jobs last audit mount declare; do "$LOKT" $command --help; done >help
 while read -r flag; do
 	check "lokt has no flag $flag" grep -qE -e "$flag([ ,]|$)" help
-done < <(grep -v '^systemctl\|systemctl --failed\|cp --backup\|--no-pager\|puppet apply' "$guide" | grep -oE -e '--[a-z][a-z-]+' | sort -u)
+done < <(grep -v '^systemctl\|systemctl --failed\|cp --backup\|--no-pager' "$guide" | grep -oE -e '--[a-z][a-z-]+' | sort -u)
 
 # The user's systemd does not serve this HOME.
 in_home=(--replace '(serves you at .*)' '\1\nlokt: the mount is inside your home, …')
