@@ -46,10 +46,10 @@ static char *member_take(char *at, cJSON *member)
 	return at;
 }
 
-const struct event *plain_parse(struct plain *plain, const char *line, size_t len)
+bool plain_parse(struct plain *plain, const char *line, size_t len)
 {
 	if (len >= sizeof(plain->text) || *line != '{' || !is_plain(line, len))
-		return nullptr;
+		return false;
 	char *at = memcpy(plain->text, line, len + 1);
 	const cJSON *const end = plain->members + sizeof(plain->members) / sizeof(cJSON);
 
@@ -57,13 +57,15 @@ const struct event *plain_parse(struct plain *plain, const char *line, size_t le
 	for (cJSON *member = plain->members; member < end; member++) {
 		if (!(at = member_take(at + 1, member)))
 			break;
-		if (strcmp(at, "}") == 0) {
-			event_decode_flat(&plain->event, &plain->object);
-			return &plain->event;
-		}
 		if (*at != ',')
-			break;
+			return strcmp(at, "}") == 0;
 		member->next = member + 1;
 	}
-	return nullptr;
+	return false;
+}
+
+const struct event *plain_event(struct plain *plain)
+{
+	event_decode_flat(&plain->event, &plain->object);
+	return &plain->event;
 }

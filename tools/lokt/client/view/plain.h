@@ -1,7 +1,7 @@
 /* Parses the usual line of the log, which has only whole numbers and ASCII strings without escapes. It allocates nothing, and so
  * takes a tenth of the time of json_parse(). */
-#ifndef TOOLS_AUDIT_PLAIN_H
-#define TOOLS_AUDIT_PLAIN_H
+#ifndef TOOLS_VIEW_PLAIN_H
+#define TOOLS_VIEW_PLAIN_H
 
 #include <stddef.h>
 
@@ -16,8 +16,10 @@ struct plain {
 	struct event event;
 };
 
-/* Returns the event that event_parse() would, but inside `plain`, so it must not be freed. Returns NULL if the `len` bytes of
- * `line` are not such a line. They must be followed by a NUL. */
-const struct event *plain_parse(struct plain *plain, const char *line, size_t len);
+/* Parses the `len` bytes of `line`, which must be followed by a NUL. Returns false if they are not such a line. */
+bool plain_parse(struct plain *plain, const char *line, size_t len);
+
+/* Returns the event that event_parse() would for the parsed line, but inside `plain`, so it must not be freed. */
+const struct event *plain_event(struct plain *plain);
 
 #endif
