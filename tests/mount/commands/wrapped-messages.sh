@@ -43,6 +43,11 @@ offers 2 'lokt lock build' 'lokt renew build'
 code 0 freeze 'prod-*' 1h
 code 0 freeze prod-web 1h
 offers 0 'lokt unfreeze prod-web' "lokt unfreeze 'prod-*'"
+offers 1 "lokt jobs --mount $T" "$(LOKT_MOUNT=$T code 1 status && sed -n 's/.*with: //p' "$T/said")"
+bash -c 'exec 9>"$1" && { sleep 60 & echo $! >"$2"; }' - "$M/locks/left" "$T/heir"
+fits '[01]' 'lokt doctor'
+sees '^ +lokt unlock --force left --token [0-9]+;$'
+kill "$(cat "$T/heir")"
 
 # ---- a user's text is never shown as a command ----
 code 0 freeze db 1h --reason 'see runbook (step 2): sudo systemctl stop db'
@@ -51,6 +56,11 @@ sees 'runbook'
 misses '^ +sudo'
 fits 64 "lokt guard x --timeout \$'a word that is long enough to need two lines:\\tsudo reboot\\vnow' -- true"
 misses '^ +sudo'
+repeated='a pool without slots; an admin can add one with: lokt declare board.NAME --everyone;reboot'
+code 0 declare board --slots named --everyone --description "$repeated"
+fits 2 'lokt why board'
+sees reboot
+misses '^ +lokt declare .*reboot$'
 
 # ---- one line, unless a terminal is known to be too narrow ----
 code 2 lock build

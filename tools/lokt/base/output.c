@@ -21,6 +21,7 @@
 
 static const char *advised_mount;
 static bool prints_json;
+static bool keeps_marks;
 static int lost_errno; /* why a flush of standard output has failed; 0 if none has */
 
 /* Cleans as text_clean() does, but leaves the control characters in `kept`. */
@@ -138,6 +139,11 @@ __attribute__((format(printf, 2, 0))) static char *message_format(
 	return message;
 }
 
+void output_keep_marks(void)
+{
+	keeps_marks = true;
+}
+
 void say(const char *format, ...)
 {
 	va_list args;
@@ -147,7 +153,9 @@ void say(const char *format, ...)
 	char *message = message_format("lokt: ", format, args);
 
 	va_end(args);
-	if (message)
+	if (message && keeps_marks)
+		fprintf(stderr, "%s\n", message);
+	else if (message)
 		marked_print(stderr, message, terminal_columns(stderr), 0, 0);
 	free(message);
 }

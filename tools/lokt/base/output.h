@@ -46,6 +46,9 @@ void say(const char *format, ...) __attribute__((format(printf, 1, 2)));
  * terminal, because a script under `ssh -tt` may pick values out of it. */
 void say_result(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
+/* Makes say() print its marks, in a child process whose parent gives each line to offer_keep() and prints it. */
+void output_keep_marks(void);
+
 /* Notes the flag --json. The command then gives no hints on a terminal, because `ssh -tt` and
  * `docker exec -t` mix standard error into the JSON that a script reads. */
 void output_set_json(void);

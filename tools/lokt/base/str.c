@@ -62,19 +62,24 @@ const char *offer(const char *format, ...)
 	return offer_keep(memory_require(marked));
 }
 
-/* Restores the marks of `offered` at its last place in `text`, since advice comes last. A command at its end lasts to the next
- * blank. */
+/* Restores the marks of `offered` at its last place in `text`, since advice comes last. A command at its end takes along one
+ * punctuation mark. If more follows without a blank, a user's text has repeated the offer, and that stays text. */
 static void offer_mark(char *text, const struct string *offered)
 {
 	const char *command = strrchr(offered->marked, MARK_COMMAND);
+	const bool ends_in_command = command && !strchr(command, MARK_TEXT);
+	const size_t len = strlen(offered->marked);
 	char *last = text;
 
 	for (char *at = text; *at && (at = strstr(at, offered->text)); at++)
 		last = at;
-	char *blank = strchr(mempcpy(last, offered->marked, strlen(offered->marked)), ' ');
+	char *end = last + len + (last[len] && strchr(";,.)", last[len]));
 
-	if (blank && command && !strchr(command, MARK_TEXT))
-		*blank = MARK_TEXT;
+	if (ends_in_command && !strchr(" " MARKS, *end))
+		return;
+	memcpy(last, offered->marked, len);
+	if (ends_in_command && *end == ' ')
+		*end = MARK_TEXT;
 }
 
 /* Returns the longest offer in `text` that has fewer than `limit` bytes, or NULL. */

@@ -156,7 +156,8 @@ static void timeout_check(struct doctor *doctor)
 		if (seconds <= 0)
 			continue;
 		fine = false;
-		snprintf(todo, sizeof(todo), "sysctl fs.fuse.%s=0, then mount again", names[i]);
+		snprintf(todo, sizeof(todo), "%s",
+			offer("as root:\tsysctl fs.fuse.%s=0;\vthen mount again", names[i]));
 		doctor_add(doctor, LEVEL_FAIL, "timeout", todo,
 			"fs.fuse.%s is %ld s: the kernel aborts the mount if a process waits "
 			"longer",
@@ -180,7 +181,7 @@ static void background_check(struct doctor *doctor)
 	else
 		doctor_add(doctor, LEVEL_WARN, "background",
 			offer("as root:\techo 65535 >" FUSE_PARAMETERS
-			      "max_user_bgreq,\vor mount as root"),
+			      "max_user_bgreq;\vor mount as root"),
 			"max_user_bgreq is %ld: with more requests at once, a release may "
 			"come late",
 			limit);

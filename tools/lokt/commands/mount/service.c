@@ -327,16 +327,20 @@ static void journal_repeat(const struct unit_attempt *attempt, struct timespec s
 	program_call_within(ARGV("journalctl", "--sync"), said, sizeof(said), JOURNAL_SYNC_MS);
 	program_call_within(ARGV("journalctl", "-q", "-ocat", "-n20", from, match), said,
 		sizeof(said), JOURNAL_READ_MS);
-	for (const char *line; (line = strsep(&rest, "\n"));) {
+	/* The journal has no marks, so wrapping its lines could break a command. */
+	for (char *line; (line = strsep(&rest, "\n"));) {
 		const bool is_warning = strstr(line, WAS_SERVED) && !strstr(line, "cannot mount");
 
+		text_clean(line);
+
 		if (is_warning && started && !(attempt->chosen && strstr(line, NOW_USES)))
-			message_print(stderr, 0, line);
+			fprintf(stderr, "%s\n", line);
 		else if (!is_warning && *line)
 			cause = line;
 	}
 	if (!started)
-		say("%s does not start%s: %s", attempt->unit, sequel_of(attempt), cause);
+		fprintf(stderr, "lokt: %s does not start%s: %s\n", attempt->unit,
+			sequel_of(attempt), cause);
 }
 
 /* Restarts the unit. If the restart is cancelled, or fails with options that this command has set, the unit is stopped. A unit that

@@ -450,8 +450,8 @@ bool page_print(const struct page *page)
 		page->rows->count > 0 ? timed_call_with(PATIENCE_MS, -1, writer_run, page) : NULL;
 
 	if (page->rows->count > 0 && !text) {
-		bare.failure = str(
-			"cannot read the log for the timeline: %s; to find the cause: %s doctor",
+		bare.failure = offer(
+			"cannot read the log for the timeline: %s; to find the cause:\t%s doctor",
 			strerror(errno), advice_lokt());
 		say("%s", bare.failure);
 	}
