@@ -180,7 +180,7 @@ bool disk_open(struct disk *disk, const char *path, int lock, const struct chain
 	if (known && disk->path && disk->count == 0)
 		message(LOG_ERR,
 			"the log for this mount is missing from %s; requests fail until it is "
-			"restored; if a file system was mounted over it:\tumount -l %s",
+			"restored; if a file system was mounted over it or a parent, unmount that; to find it:\tfindmnt -T %s",
 			disk->path, word_quote((char[WORD_QUOTED]){0}, disk->path));
 	disk_close(disk);
 	return false;

@@ -39,9 +39,9 @@ echo ours >"$M/files/name"
 mount --bind "$T/theirs" "$S"
 wait_until 10 refuses || fail "the log of another mount is used"
 expect 'open EIO' "open:rw:$L/build@try"
-check "the message" wait_until 10 grep -qs "mounting again uses that log, and loses .*: umount -l $S\$" \
+check "the message" wait_until 10 grep -qs "mounting again with that log loses .*: findmnt -T $S\$" \
 	"$T/daemon.log" "$LOKT_CRASHLOG/syslog"
-umount -l "$S"
+umount -l "$(findmnt -no TARGET -T "$S")"
 wait_until 30 grants || fail "no service after the directory came back"
 same "the hold from before" "$low held" "$(jq -rs '.[-1] | "\(.token) \(.state)"' <&9)"
 same "the lease from before" lease "$(status early .holder.kind)"

@@ -145,7 +145,8 @@ static void writable_check(struct doctor *doctor)
 	char *metrics = doctor_metrics(doctor);
 
 	if (metrics && strstr(metrics, "\nlokt_log_writable 0"))
-		doctor_add(doctor, LEVEL_FAIL, "log", "check the disk of its state directory",
+		doctor_add(doctor, LEVEL_FAIL, "log",
+			"check the disk of its state directory, and see the system log",
 			"the daemon cannot write its log; no locks are granted until it can");
 	free(metrics);
 }
