@@ -309,7 +309,8 @@ static struct cron_gaps job_gaps(struct line_result *const *job, size_t count)
 static const char *name_choose(struct conversion *conversion, const struct cron_line *line)
 {
 	/* If the line names a user, hash that user and the variables, so that the same command in another file of
-	 * /etc/cron.d can be another job. */
+	 * /etc/cron.d can be another job. Identical entries in two files are still one job, whose --overdue-after fits only
+	 * one file's schedule. */
 	const uint64_t owner =
 		line->user ? job_text_hash(line->user) ^ line->variables.digest : geteuid();
 	const char *name;
