@@ -106,3 +106,15 @@ told "gpu.2 is not a declared slot of the pool gpu"
 code 0 declare gpu.2 --everyone
 code 0 guard gpu.2 -- true
 code 0 guard gpu -- true
+
+# A slot and its pool are read one after the other, and the pool may go in between.
+while [ ! -e "$T/stop" ]; do
+	"$LOKT" declare flip --slots named --everyone
+	"$LOKT" declare flip --remove
+done >/dev/null 2>&1 &
+for _ in {1..150}; do
+	"$LOKT" why flip.a >"$T/said" 2>&1
+	(($? < 128)) || fail "why crashes: $(<"$T/said")"
+done
+: >"$T/stop"
+wait $!

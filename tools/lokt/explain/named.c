@@ -165,8 +165,12 @@ void named_note(const struct mount *mount, struct lock_view *status)
 
 	if (named_is_pool(pool))
 		waiters_note(mount, pool);
-	if (!*name || !pool)
+	if (!*name)
 		return;
+	if (!named_is_pool(pool)) { /* its declaration may have gone since the slot was read */
+		view_free(pool);
+		return;
+	}
 	view_each(freeze, pool, freezes)
 		if (strcmp(freeze->name, name) == 0 || !freezes_have(status, freeze->name))
 			freeze_inherit(status, freeze);
