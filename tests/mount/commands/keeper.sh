@@ -59,6 +59,14 @@ says "^y is held by $me \\(pid $(<"$T/heir"), .*, inherited from pid $opener\\)\
 kill "$(<"$T/heir")"
 wait $opener
 
+# The same goes for a flock.
+# shellcheck disable=SC2016 # for that shell
+read -r opener heir < <("$BASH" -c 'exec 9>"$1"; flock 9; sleep 1000 >/dev/null & echo $$ $!' - "$M/run/f.lock")
+wait_until 5 gone "$opener" || fail "the opener does not end"
+says " is held by .*\\(pid $heir," why "$M/run/f.lock"
+says "^  held    by .*\\(pid $heir[:,)]" why "$M/run/f.lock"
+kill "$heir"
+
 # Of several holders each has its own: what runs under another one is not meant.
 hold other z@shared
 leave z@shared
