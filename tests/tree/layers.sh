@@ -236,7 +236,7 @@ check_printer() {
 # The files of the command that may use cJSON, or read a member by its key. All others read the structs of client/view/.
 json_users='base/json|client/view/|client/hold\.c' # the parser, the decoder, and the line that every guard reads
 json_users+='|client/(records|log/history)\.c'     # join files into an excerpt, and bisect the log
-json_users+='|commands/(declare/list|doctor/doctor|jobs/print|why/why_json)\.' # --json
+json_users+='|commands/(declare/list|doctor/doctor|jobs/print|status/hosts|why/why_json)\.' # --json
 json_users+='|commands/move/(archive|item|export)|commands/audit/verify\.c'    # the export, and the log's raw lines
 
 check_decoding() {

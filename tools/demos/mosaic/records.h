@@ -7,7 +7,7 @@
 
 struct mosaic;
 
-/* Reads the mount's job records (jobs.json) before the demo starts. The caller deletes the result. Returns NULL if the
+/* Reads the mount's job records (jobs.json) before the demo starts. The caller frees the result. Returns NULL if the
  * demo runs without locks, or if the records are unavailable. */
 struct records *mosaic_records_read(const struct mosaic *mosaic);
 

@@ -11,7 +11,6 @@
 #include "base/output.h"
 #include "base/prose.h"
 #include "base/str.h"
-#include "client/declared.h"
 #include "client/freeze.h"
 #include "client/mount/mount.h"
 #include "client/mount/request.h"

@@ -181,7 +181,7 @@ static int path_refuse(const char *text)
 	return CODE_USAGE;
 }
 
-/* Fills in `target` for an ordinary path, such as ./x.lock-> The path determines the mount, so --mount (`where`) must name the
+/* Fills in `target` for an ordinary path, such as ./x.lock. The path determines the mount, so --mount (`where`) must name the
  * same mount if it is given. Returns an exit code. */
 static int outer_find(struct target *target, const char *text, const char *where)
 {
@@ -220,7 +220,7 @@ static void short_expand(struct target *target)
 		fts_close(tree);
 }
 
-/* Fills in `target` for a path relative to the mount's root, such as run/x.lock-> Returns an exit code. */
+/* Fills in `target` for a path relative to the mount's root, such as run/x.lock. Returns an exit code. */
 static int inner_find(struct target *target, const char *text, const char *where)
 {
 	char here[PATH_MAX], path[PATH_MAX];

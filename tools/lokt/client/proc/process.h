@@ -16,8 +16,8 @@
 #define PROCESS_MARKER "lokt-reenter-"
 
 /* The name of the command that a holder's process runs (proc_pid_comm(5)), with what guard runs,
- * and whether it is stopped; cleaned.  False if it cannot
- * be known: it runs elsewhere, has ended, or hides. */
+ * and whether it is stopped; cleaned. False if it cannot be known: it runs elsewhere, has ended,
+ * or hides. */
 bool process_name(const struct party *holder, char out[PROCESS_NAME]);
 
 /* Returns the state of a process as in proc_pid_stat(5), such as 'T' if it is stopped; its parent; and its start time, in

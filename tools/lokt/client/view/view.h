@@ -1,9 +1,10 @@
 /* Decodes the mount's JSON into structs: the status, the job records and the log's events. lokt-formats(5) describes the
  * members. Everything above this folder reads these structs, so that all commands agree on what a holder is doing.
  *
- * A string is safe to print, and is "" if it is missing. A missing number is 0, unless its comment says otherwise. A time
- * that ends with `_ms` is a duration, or a moment in ms since 1970. Lists are linked by `next`, which is each item's first
- * member. `json` is the object that an item was decoded from, and is only for the output of --json.
+ * A string is "" if it is missing, and is safe to print unless the JSON came from json_read_raw(). A missing number is 0,
+ * unless its comment says otherwise. A time that ends with `_ms` is a duration, or a moment in ms since 1970. Lists are
+ * linked by `next`, which is each item's first member. `json` is the object that an item was decoded from, for the code
+ * that writes JSON.
  *
  * A *note* is a member that is not from the daemon. It stays empty until the function in its comment fills it. */
 #ifndef TOOLS_VIEW_H
@@ -135,7 +136,7 @@ struct cooldown_view {
 	int64_t token, every_ms, left_ms;
 	int64_t attempt, after_ms, run_token; /* each may be -1 */
 	bool running;
-	int64_t next_run_ms; /* a note of next_runs_note(), or -1 */
+	int64_t next_run_ms; /* a note of next_run_note(), or -1 */
 };
 
 struct declaration {
@@ -149,7 +150,7 @@ struct declaration {
 	const char *description; /* a note of declaration_note() */
 };
 
-/* A file in run/ or files/. `by` is its creator. */
+/* A file in run/ or files/. `by` is its creator. Its strings may be NULL unless it `exists`. */
 struct file_view {
 	struct cJSON *json;
 	bool exists;
@@ -184,10 +185,11 @@ struct lock_view {
 	/* Whether the name has a job record. Both are false if the daemon does not say. */
 	bool recorded, unrecorded;
 	struct party *holders, *waiters;
-	struct party
-		*lost; /* those who lost it with this host's session, and have not unlocked it */
+	/* Those who lost it with this host's session, and have not unlocked it. */
+	struct party *lost;
 	struct freeze_view *freezes;
-	struct freeze_view *main_freeze; /* the one without a label or prefix, if there is one */
+	/* The freeze without a label or prefix, or else the one that ends last. */
+	struct freeze_view *main_freeze;
 	struct cooldown_view *cooldown;
 	struct declaration *declared;
 	struct file_view file;

@@ -28,7 +28,7 @@ struct declared_file {
  * the declaration's file in the folder `dir`. Returns 0, or the errno of that read. */
 int declared_load(struct declared_file *file, int dir, const struct declaration *declared);
 
-/* Returns the declaration of exactly the name or prefix `pattern`, or NULL.  */
+/* Returns the declaration of exactly the name or prefix `pattern`, or NULL. */
 const struct declaration *declared_named(const struct records *jobs, const char *pattern);
 
 /* Returns true if two declarations have the same slots, overdue time, description, owner, Unix group and mode. Their file

@@ -1,4 +1,4 @@
-/* Prints the output of `lokt declare`.  */
+/* Prints the output of `lokt declare`. */
 #ifndef TOOLS_DECLARE_REPORT_H
 #define TOOLS_DECLARE_REPORT_H
 

@@ -1,16 +1,16 @@
 /* Checks a cluster for `lokt doctor`: this host's session, the members of etcd, and the other hosts. The checks use only
  * what the daemon has already learned from etcd. */
-#include "client/view/view.h"
 #include "doctor.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "client/cluster.h"
 #include "base/duration.h"
 #include "base/moment.h"
 #include "base/str.h"
+#include "client/cluster.h"
+#include "client/view/view.h"
 
 #define CLOCK_OFF_MS 2000
 #define EXPIRY_SOON_MS (14LL * 24 * 3600 * 1000)

@@ -1,5 +1,4 @@
 /* The log's head against the status, and the clock against the log. */
-#include "client/view/view.h"
 #include "doctor.h"
 
 #include <errno.h>
@@ -20,6 +19,7 @@
 #include "base/str.h"
 #include "client/log/seal.h"
 #include "client/mount/timed_call.h"
+#include "client/view/view.h"
 #include "probe.h"
 
 #define LATE_MS 2000 /* how far the log may be ahead of the clock */

@@ -1,5 +1,4 @@
 /* Where the mount is, whether it answers, and whether it comes back after a reboot. */
-#include "client/view/view.h"
 #include "doctor.h"
 
 #include <errno.h>
@@ -8,17 +7,18 @@
 #include <string.h>
 
 #include "base/duration.h"
-#include "base/system.h"
-#include "client/setup/boot.h"
-#include "client/setup/mounts.h"
 #include "base/output.h"
 #include "base/str.h"
-#include "client/setup/own_point.h"
+#include "base/system.h"
+#include "client/mount/timed_call.h"
 #include "client/proc/process.h"
 #include "client/records.h"
+#include "client/setup/boot.h"
+#include "client/setup/mounts.h"
+#include "client/setup/own_point.h"
 #include "client/setup/remount.h"
 #include "client/setup/setup.h"
-#include "client/mount/timed_call.h"
+#include "client/view/view.h"
 
 #define SLOW_MS 250
 

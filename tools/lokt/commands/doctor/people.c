@@ -1,6 +1,4 @@
 /* Holders, freezes and cooldowns that somebody may want to know of. */
-#include "base/str.h"
-#include "client/view/view.h"
 #include "doctor.h"
 
 #include <inttypes.h>
@@ -8,13 +6,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "explain/named.h"
-#include "explain/why/heirs.h"
-#include "client/freeze.h"
-#include "client/proc/keeper.h"
 #include "base/output.h"
-#include "explain/refusal.h"
 #include "base/spelling.h"
+#include "base/str.h"
+#include "client/proc/keeper.h"
+#include "client/view/view.h"
+#include "explain/named.h"
+#include "explain/refusal.h"
+#include "explain/why/heirs.h"
 
 #define DAY_MS (24LL * 3600 * 1000)
 #define SOON_MS 60000

@@ -7,7 +7,6 @@
 
 #include "base/duration.h"
 #include "clauses.h"
-#include "client/records.h"
 #include "client/view/view.h"
 
 /* Up to this age, a weekday is enough to identify a day. */

@@ -6,7 +6,6 @@
 
 #include "base/duration.h"
 #include "client/mount/label.h"
-#include "client/records.h"
 #include "client/view/view.h"
 #include "explain/event.h"
 #include "explain/named.h"

@@ -8,7 +8,6 @@
 
 #include "base/spelling.h"
 #include "client/freeze.h"
-#include "client/records.h"
 #include "client/view/view.h"
 #include "core/base/spec.h"
 

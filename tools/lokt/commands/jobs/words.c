@@ -12,7 +12,6 @@
 #include "cause.h"
 #include "clauses.h"
 #include "client/declared.h"
-#include "client/records.h"
 #include "core/base/run_result.h"
 
 #define RUNS_TEXT 128 /* room for the marks of all runs of a record */

@@ -17,7 +17,6 @@
 #include "base/str.h"
 #include "base/system.h"
 #include "base/user.h"
-#include "client/freeze.h"
 #include "client/cluster.h"
 #include "client/mount/mount.h"
 #include "client/setup/mounts.h"

@@ -9,7 +9,6 @@
 
 #include "base/args.h"
 #include "base/commands.h"
-#include "base/json.h"
 #include "base/output.h"
 #include "base/str.h"
 #include "client/view/view.h"

@@ -10,7 +10,6 @@
 #include "base/output.h"
 #include "cell.h"
 #include "client/mount/label.h"
-#include "client/records.h"
 #include "client/view/view.h"
 #include "report.h"
 

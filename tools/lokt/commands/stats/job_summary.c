@@ -5,7 +5,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "client/records.h"
 #include "client/view/view.h"
 #include "core/base/outcome.h"
 

@@ -13,9 +13,7 @@
 
 #include "base/duration.h"
 #include "base/lines.h"
-#include "base/moment.h"
 #include "base/output.h"
-#include "client/cluster.h"
 #include "client/freeze.h"
 #include "client/log/history.h"
 #include "client/records.h"

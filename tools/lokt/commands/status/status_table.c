@@ -9,7 +9,6 @@
 #include "base/output.h"
 #include "base/prose.h"
 #include "base/str.h"
-#include "client/freeze.h"
 #include "client/proc/job_command.h"
 #include "client/proc/place.h"
 #include "client/view/view.h"

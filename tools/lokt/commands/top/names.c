@@ -128,7 +128,7 @@ void people_cells(struct cells *cells, const struct party *person)
 {
 	char(*text)[GRID_CELL] = cells->text;
 	const char *numbers = numbers_text(person, NULL);
-	const bool waits = person->position > 0;
+	const bool waits = person->state == PARTY_WAITS;
 
 	cell_put(text[PEOPLE_ROLE], waits ? str("%" PRId64, person->position) : "holds");
 	owner_put(text[PEOPLE_OWNER], person);

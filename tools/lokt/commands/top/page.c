@@ -6,7 +6,6 @@
 #include <sys/param.h>
 
 #include "base/str.h"
-#include "client/freeze.h"
 #include "client/view/view.h"
 #include "explain/refusal.h"
 #include "base/statusline.h"

@@ -1,9 +1,10 @@
 /* See recent.h. */
-#include "client/view/view.h"
 #include "recent.h"
 
 #include <stdio.h>
 #include <string.h>
+
+#include "client/view/view.h"
 
 void recent_add(struct recent *recent, const char *line)
 {

@@ -7,8 +7,6 @@
 #include <sys/param.h>
 
 #include "base/str.h"
-#include "client/freeze.h"
-#include "client/cluster.h"
 #include "client/view/view.h"
 #include "explain/named.h"
 

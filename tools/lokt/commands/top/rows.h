@@ -28,7 +28,7 @@ struct rows {
 void rows_finish(struct rows *rows);
 
 /* Takes over a status, and makes rows of what passes `filter`: "" or a part of a name or a label,
- * in whatever case. False: out of memory, and nothing changed but that `status` is deleted. */
+ * in whatever case. False: out of memory, and nothing changed but that `status` is freed. */
 bool rows_set(struct rows *rows, struct mount_view *status, const char *filter, enum order order);
 
 /* Returns true if a name passes such a filter. */

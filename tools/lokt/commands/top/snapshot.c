@@ -2,7 +2,6 @@
 #include <errno.h>
 
 #include "base/prose.h"
-#include "client/freeze.h"
 #include "client/cluster.h"
 #include "client/mount/mount.h"
 #include "client/records.h"

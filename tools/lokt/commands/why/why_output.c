@@ -16,7 +16,6 @@
 #include "client/cluster.h"
 #include "client/saved_stderr.h"
 #include "client/mount/mount.h"
-#include "client/records.h"
 #include "client/setup/remount.h"
 #include "client/setup/setup.h"
 #include "client/mount/timed_call.h"

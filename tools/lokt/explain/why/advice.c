@@ -11,7 +11,6 @@
 
 #include "base/duration.h"
 #include "base/str.h"
-#include "client/freeze.h"
 #include "client/mount/caller.h"
 #include "client/declared.h"
 #include "client/mount/label.h"

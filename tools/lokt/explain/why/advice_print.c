@@ -4,7 +4,6 @@
 #include <sys/param.h>
 
 #include "advice.h"
-#include "base/json_exact.h"
 #include "base/output.h"
 #include "base/prose.h"
 

@@ -11,7 +11,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "client/cluster.h"
 #include "client/proc/process.h"
 #include "client/mount/target.h"
 #include "client/view/view.h"

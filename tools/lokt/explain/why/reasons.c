@@ -10,7 +10,6 @@
 
 #include "awaited.h"
 #include "base/str.h"
-#include "client/freeze.h"
 #include "client/cluster.h"
 #include "client/view/view.h"
 #include "explain/declaration.h"

@@ -21,8 +21,8 @@ struct reasons {
 	struct event *end;              /* the event that ended the last hold; NULL: not known */
 	struct caller caller;           /* under the label of its environment */
 	enum role role;                 /* the caller's, for this name */
-	const struct record
-		*job; /* the record that the caller's run would count for, or `no_record` */
+	/* The record that the caller's run would count for, or `no_record`. */
+	const struct record *job;
 	bool counts;  /* `job` is watched, and takes any hold for a run */
 	bool trouble; /* the caller has printed a job's trouble, so "is free" would mislead */
 	int64_t node; /* the number of the file in the log; 0: not known */
