@@ -185,7 +185,7 @@ verdict brief VERIFIED '^  failed  No wait reached 100 ms'
 echo lifted-0 >"$T/lift"
 while [ -e "$T/lift" ]; do
 	name=$(<"$T/lift")
-	[ -e "$M/freezes/${name:-none}" ] && echo 1ms >"$M/freezes/$name"
+	[ -e "$M/freezes/${name:-none}" ] && rm "$M/freezes/$name"
 done 2>/dev/null &
 lifter=$!
 for ((tries = 0; tries < 20; tries++)); do
