@@ -64,7 +64,7 @@ wait $opener
 read -r opener heir < <("$BASH" -c 'exec 9>"$1"; flock 9; sleep 1000 >/dev/null & echo $$ $!' - "$M/run/f.lock")
 wait_until 5 gone "$opener" || fail "the opener does not end"
 says " is held by .*\\(pid $heir," why "$M/run/f.lock"
-says "^  held    by .*\\(pid $heir[:,)]" why "$M/run/f.lock"
+says "^  held    by .*\\(pid ${heir}[:,)]" why "$M/run/f.lock"
 kill "$heir"
 
 # Of several holders each has its own: what runs under another one is not meant.

@@ -125,7 +125,7 @@ int view_count(const void *first)
 {
 	int count = 0;
 
-	for (const void *item = first; item; memcpy(&item, item, sizeof(item)))
+	for (const void *item = first; item; memcpy(&item, item, sizeof(void *)))
 		count++;
 	return count;
 }
