@@ -10,7 +10,6 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "core/base/word.h"
 #include "damage.h"
 #include "fs/store/directory.h"
 #include "fs/store/format.h"
@@ -180,8 +179,8 @@ bool disk_open(struct disk *disk, const char *path, int lock, const struct chain
 	if (known && disk->path && disk->count == 0)
 		message(LOG_ERR,
 			"the log for this mount is missing from %s; requests fail until it is "
-			"restored; if a file system was mounted over it or a parent, unmount that; to find it:\tfindmnt -T %s",
-			disk->path, word_quote((char[WORD_QUOTED]){0}, disk->path));
+			"restored; if a file system was mounted over it or a parent, unmount that; to list the mounts:\tfindmnt",
+			disk->path);
 	disk_close(disk);
 	return false;
 }
