@@ -47,6 +47,7 @@ offers 1 "lokt jobs --mount $T" "$(LOKT_MOUNT=$T code 1 status && sed -n 's/.*wi
 bash -c 'exec 9>"$1" && { sleep 60 & echo $! >"$2"; }' - "$M/locks/left" "$T/heir"
 fits '[01]' 'lokt doctor'
 sees '^ +lokt unlock --force left --token [0-9]+;$'
+sees '^ +rm /.*/left@token=[0-9]+$'
 kill "$(cat "$T/heir")"
 
 # ---- a user's text is never shown as a command ----

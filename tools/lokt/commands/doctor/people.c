@@ -52,7 +52,7 @@ static void break_append(char todo[FINDING_TEXT], const struct mount *mount, con
 		mount_entry(mount, "locks", name, suffix, path) != 0)
 		return;
 	word_quote(word, path);
-	text_append_whole(todo, FINDING_TEXT, "%s", offer("; or\trm %s", word));
+	text_append_whole(todo, FINDING_TEXT, "; %s", offer("or\trm %s", word));
 }
 
 /* One line for a hold that is odd. */
