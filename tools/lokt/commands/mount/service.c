@@ -327,12 +327,12 @@ static void journal_repeat(const struct unit_attempt *attempt, struct timespec s
 	program_call_within(ARGV("journalctl", "--sync"), said, sizeof(said), JOURNAL_SYNC_MS);
 	program_call_within(ARGV("journalctl", "-q", "-ocat", "-n20", from, match), said,
 		sizeof(said), JOURNAL_READ_MS);
+	output_flush();
 	/* The journal has no marks, so wrapping its lines could break a command. */
 	for (char *line; (line = strsep(&rest, "\n"));) {
 		const bool is_warning = strstr(line, WAS_SERVED) && !strstr(line, "cannot mount");
 
 		text_clean(line);
-
 		if (is_warning && started && !(attempt->chosen && strstr(line, NOW_USES)))
 			fprintf(stderr, "%s\n", line);
 		else if (!is_warning && *line)
