@@ -7,15 +7,32 @@
 #include "core/base/scan.h"
 
 #define STRETCH_BYTES (256 * 1024)
+#define KEY ",\"ts\":"
 
-/* Returns the timestamp of a line that begins with {"seq":N,"ts":"…", or else INT64_MAX. */
-static int64_t head_time(const char *head, size_t len)
+/* Returns the time in `,"ts":"…"`, or INT64_MAX for any other text. */
+static int64_t stamp_parse(const char *stamp, size_t len)
 {
-	const char *key = memmem(head, len, ",\"ts\":", 6);
-	struct scan scan = {.at = key ? key + 6 : head, .end = head + len, .bad = !key};
+	struct scan scan = {.at = stamp + strlen(KEY),
+		.end = stamp + len,
+		.bad = memcmp(stamp, KEY, strlen(KEY)) != 0};
 	const int64_t ms = scan_time(&scan);
 
 	return scan.bad ? INT64_MAX : ms;
+}
+
+/* Returns the timestamp of the present line if that begins with {"seq":N,"ts":"…", or else INT64_MAX. */
+static int64_t head_time(struct time_index *index)
+{
+	const size_t len = MIN(index->end - index->line, sizeof(index->head));
+	const char *stamp = memchr(index->head, ',', len);
+
+	if (!stamp || (size_t)(stamp - index->head) + sizeof(index->stamp) > len)
+		return INT64_MAX;
+	if (memcmp(index->stamp, stamp, sizeof(index->stamp)) != 0) {
+		memcpy(index->stamp, stamp, sizeof(index->stamp));
+		index->stamp_ms = stamp_parse(stamp, sizeof(index->stamp));
+	}
+	return index->stamp_ms;
 }
 
 /* Begins a stretch at the present line. If there is no room, merges the two oldest, or drops one that has left the log. */
@@ -34,8 +51,7 @@ static void stretch_begin(struct time_index *index, uint64_t first)
 
 static void line_end(struct time_index *index, uint64_t first)
 {
-	const int64_t ms =
-		head_time(index->head, MIN(index->end - index->line, sizeof(index->head)));
+	const int64_t ms = head_time(index);
 
 	if (!index->count ||
 		index->line - index->stretches[index->count - 1].start >= STRETCH_BYTES)

@@ -23,6 +23,9 @@ struct time_index {
 	uint64_t end;  /* the log offset up to which all lines are known */
 	uint64_t line; /* the log offset of the line that `end` is in */
 	char head[64]; /* the beginning of that line, which has its timestamp */
+	/* The last `,"ts":"…"` that was parsed, and its time. A busy log has many lines in each millisecond. */
+	char stamp[32];
+	int64_t stamp_ms;
 };
 
 /* Notes that the log has no bytes from the offset `from` up to `to`. */
