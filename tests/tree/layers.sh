@@ -237,7 +237,7 @@ check_printer() {
 json_users='base/json|client/view/|client/hold\.c' # the parser, the decoder, and the line that every guard reads
 json_users+='|client/(records|log/history)\.c'     # join files into an excerpt, and bisect the log
 json_users+='|commands/(declare/list|doctor/doctor|jobs/print|status/hosts|why/why_json)\.' # --json
-json_users+='|commands/move/(archive|item|export)|commands/audit/verify\.c'    # the export, and the log's raw lines
+json_users+='|commands/move/(archive|export)|commands/audit/verify\.c'                      # the export, and the log's raw lines
 
 check_decoding() {
 	(cd "$1" && grep -rnE --include='*.[ch]' '\<cJSON|\<json_(text|is|true|count|int|integer|u64|member|object|each|each_in)\(' tools/lokt) |
