@@ -110,7 +110,8 @@ struct party {
 
 	struct number_item *keepers; /* a note of keepers_find(): their pids, the oldest first */
 	bool frozen;                 /* a note of named_note(): another of its locks is frozen */
-	/* Notes of reasons_ask(), or NULL: what it runs, the job under a lease, and its container or unit. */
+	/* reasons_ask() fills in the process's command line, the job that runs under the lease, and the container or unit
+	 * that the process is in. Each is NULL if it is not known. */
 	const char *command, *job, *place_kind, *place_name;
 };
 

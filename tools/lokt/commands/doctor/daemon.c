@@ -105,7 +105,7 @@ static void parts_find(const char *root, struct part *server, struct part *super
 /* Why it may be that a process does nothing. False: it does. */
 static bool part_hangs(struct doctor *doctor, const struct part *part)
 {
-	/* The blank before the command is printed with the finding. */
+	/* The tab marks a command. The + 1 skips its blank, because doctor prints one before the advice. */
 	const char *todo = offer("\tkill -CONT %d", (int)part->pid) + 1;
 
 	if (strchr("Tt", part->state))
