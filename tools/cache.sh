@@ -10,7 +10,6 @@
 # shellcheck disable=SC2046,SC2086,SC2154 # the lists are words, and tools/deps sets $tree, $code and $offline
 cache=$tree/.cache
 apt=$cache/apt
-libraries=usr/lib/$(gcc -print-multiarch 2>/dev/null || :)
 
 # A cache serves one system. Backup programs skip a folder with this tag.
 cache_open() {
@@ -65,8 +64,9 @@ files_extract() {
 # programs_relocate ROOT: each program finds its libraries in ROOT, and its other files through tests/harness/helpers/unpacked.c.
 # Go programs need neither.
 programs_relocate() {
+	libraries=$(cd "$1" && echo usr/lib/*-linux-*)
 	patchelf=$(PATH=$PATH:$1/usr/bin command -v patchelf) &&
-		gcc -O2 -D_GNU_SOURCE -shared -fPIC -o "$1/usr/lib/lokt-unpacked.so" "$tree/tests/harness/helpers/unpacked.c" || return
+		${CC:-cc} -O2 -D_GNU_SOURCE -shared -fPIC -o "$1/usr/lib/lokt-unpacked.so" "$tree/tests/harness/helpers/unpacked.c" || return
 	find "$1/usr/bin" "$1/usr/sbin" -type f ! -name patchelf | while IFS= read -r program; do
 		case $(readelf -SW "$program" 2>/dev/null) in
 		*.go.buildinfo*) ;;
@@ -118,7 +118,7 @@ cjson_build() (
 		grep -E ' (main|universe)$' | sort -u >sources.list
 	set -- -c conf -o "Dir::Etc::sourcelist=$PWD/sources.list" -o Dir::Etc::sourceparts=-
 	apt-get "$@" update || : # as above
-	apt-get "$@" source cjson && gcc -O2 -ffunction-sections -DENABLE_LOCALES -c cjson-*/cJSON.c &&
+	apt-get "$@" source cjson && ${CC:-cc} -O2 -ffunction-sections -DENABLE_LOCALES -c cjson-*/cJSON.c &&
 		ar rc libcjson.a cJSON.o && install -D -m 644 -t "$cache/lib" libcjson.a
 )
 

@@ -12,7 +12,7 @@ crashlog_begin() {
 	if [ -f "$built" ]; then
 		cp "$built" "$library"
 	else
-		cc -D_GNU_SOURCE -shared -fPIC -o "$library" "$(dirname "${BASH_SOURCE[0]}")"/helpers/{crashlog,hidden_accounts}.c
+		${CC:-cc} -D_GNU_SOURCE -shared -fPIC -o "$library" "$(dirname "${BASH_SOURCE[0]}")"/helpers/{crashlog,hidden_accounts}.c
 	fi && chmod 755 "$library" || return
 	# For hidden_accounts.c. Other users read these files.
 	stat -Lc "%d %i $EUID" /etc/passwd >"$1/passwd" && stat -Lc "%d %i ${GROUPS[*]}" /etc/group >"$1/group" &&

@@ -3,9 +3,9 @@
 # Where seccomp answers ioctl(2) with EPERM, lokt renews and releases through the files.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
-need python3 cc
+need python3
 
-number=$(echo SYS_ioctl | cc -E -P -include sys/syscall.h - | tail -n 1)
+number=$(echo SYS_ioctl | ${CC:-cc} -E -P -include sys/syscall.h - | tail -n 1)
 filtered=(python3 "$lib_tree/tests/harness/helpers/sandbox.py" eperm "$number" "$LOKT")
 "${filtered[@]}" --version || skip "this kernel has no seccomp"
 etcd_start 1 --unsafe-no-fsync

@@ -2,7 +2,6 @@
 # suites: once first
 # The harness fails a test for each kind of crash and report, even if the test sees none of it. It excuses an intended crash.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
-need gcc
 
 # inner LINE: runs a test that has this as its second line.
 inner() {
@@ -43,7 +42,7 @@ int main(int argc, char **argv)
 	return *argv[1] == 'o' ? INT_MAX - 1 + argc : 0;
 }
 END
-gcc -fsanitize=address,undefined -o loktfs faulty.c && ./loktfs none || skip "gcc has no working sanitizers here"
+${CC:-cc} -fsanitize=address,undefined -o loktfs faulty.c && ./loktfs none || skip "${CC:-cc} has no working sanitizers here"
 fails "$T/loktfs assert 2>&-" "faulty.c:6: main: Assertion"
 fails "$T/loktfs leak 2>&-" 'LeakSanitizer: detected memory leaks'
 fails "$T/loktfs overflow 2>&-" 'runtime error: signed integer overflow'

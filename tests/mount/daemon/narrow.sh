@@ -4,8 +4,7 @@
 # look.sh).
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 
-need cc
-cc -m32 -nostdlib -static -O1 -o "$T/narrow" "$lib_tree/tests/harness/helpers/narrow.c" 2>"$T/cc" ||
+${CC:-cc} -m32 -nostdlib -static -O1 -o "$T/narrow" "$lib_tree/tests/harness/helpers/narrow.c" 2>"$T/cc" ||
 	skip "no 32-bit programs can be built here: $(<"$T/cc")"
 "$T/narrow" /dev/null </dev/null 2>&1 || skip "no 32-bit programs run here"
 

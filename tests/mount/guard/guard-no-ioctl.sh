@@ -4,14 +4,13 @@
 # still notice the break of a hold that has outlived its daemon.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
-need cc
 
-number=$(echo SYS_ioctl | cc -E -P -include sys/syscall.h - | tail -n 1)
+number=$(echo SYS_ioctl | ${CC:-cc} -E -P -include sys/syscall.h - | tail -n 1)
 sandbox=(python3 "$lib_tree/tests/harness/helpers/sandbox.py" enotty "$number")
 "${sandbox[@]}" true || skip "this kernel has no seccomp"
 
 lokt_start
-statx=$(echo SYS_statx | cc -E -P -include sys/syscall.h - | tail -n 1)
+statx=$(echo SYS_statx | ${CC:-cc} -E -P -include sys/syscall.h - | tail -n 1)
 check "a job where statx(2) is refused" python3 "${sandbox[1]}" eperm "$statx" "$LOKT" guard other --mount "$M" -- true
 
 "${sandbox[@]}" "$LOKT" guard x --mount "$M" -- ./work x 2>x.err &

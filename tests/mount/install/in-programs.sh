@@ -69,7 +69,7 @@ Java() {
 }
 
 C() {
-	program=(./hold) && gcc -o hold -x c -include fcntl.h -include stdio.h -include unistd.h - <<-END
+	program=(./hold) && ${CC:-cc} -o hold -x c -include fcntl.h -include stdio.h -include unistd.h - <<-END
 		int main(int argc, char **argv)
 		{
 			const char *path = argv[1];
@@ -80,7 +80,7 @@ C() {
 	END
 }
 
-declare -A probes=([Python]='python3 -V' [Node]='node -v' [Go]='go version' [Rust]='rustc -V' [Java]='javac -version' [C]='gcc -v')
+declare -A probes=([Python]='python3 -V' [Node]='node -v' [Go]='go version' [Rust]='rustc -V' [Java]='javac -version' [C]="${CC:-cc} -v")
 
 steps_are() {
 	[ "$(wc -l <steps)" = "$1" ]
