@@ -34,22 +34,46 @@ fuse_check() {
 	return 1
 }
 
-# compiler_check: fails, with the remedy, unless CC or else cc can build Lokt. meson.build has the same versions.
-compiler_check() {
-	found=$(printf '#ifdef __clang__\nclang __clang_major__\n#else\ngcc __GNUC__\n#endif\n' |
-		${CC:-cc} -E -P - 2>/dev/null | grep -E '^(gcc|clang) [0-9]+$') || found=missing
-	case $found in
-	gcc*) [ "${found#* }" -lt 16 ] || return 0 ;;
-	clang*) [ "${found#* }" -lt 22 ] || return 0 ;;
+# compiler_name COMMAND: prints which compiler that is, such as "gcc 14", or "missing".
+compiler_name() {
+	printf '#ifdef __clang__\nclang __clang_major__\n#else\ngcc __GNUC__\n#endif\n' |
+		$1 -E -P - 2>/dev/null | grep -E '^(gcc|clang) [0-9]+$' || echo missing
+}
+
+# compiler_fits COMMAND: succeeds if it can build Lokt. meson.build has the same versions.
+compiler_fits() {
+	compiler=$(compiler_name "$1")
+	case $compiler in
+	gcc*) [ "${compiler#* }" -ge 16 ] ;;
+	clang*) [ "${compiler#* }" -ge 22 ] ;;
+	*) false ;;
 	esac
-	sudo='sudo '
-	[ "$(id -u)" -ne 0 ] || [ -n "${SUDO_UID-}" ] || sudo=
-	{
-		echo "Lokt needs gcc 16 or clang 22 to build, but ${CC:-cc} is $found."
-		[ -z "${SUDO_UID-}" ] || echo "sudo drops CC, so repeat it there, as in: sudo CC=clang-22 tools/install"
-		echo "Install one of them, set CC to it, and try again. On Debian 12 or later:"
-		printf '\n    %s\n\n' "${sudo}apt-get update && ${sudo}apt-get install -y clang-22 && export CC=clang-22"
-	} >&2
+}
+
+# compiler_choose: succeeds if CC, or else cc, can build Lokt. If CC is unset and cc cannot, it exports an installed gcc-16 or
+# clang-22 as CC. It leaves CC unset for a good cc, because meson uses ccache only then.
+compiler_choose() {
+	! compiler_fits "${CC:-cc}" || return 0
+	[ -z "${CC-}" ] || return 1
+	for candidate in gcc-16 clang-22; do
+		! compiler_fits $candidate || { export CC=$candidate && return; }
+	done
+	return 1
+}
+
+compiler_lack_say() {
+	echo "Lokt needs gcc 16 or clang 22 to build, but ${CC:-cc} is $(compiler_name "${CC:-cc}")."
+}
+
+# compiler_require: as compiler_choose, but a failure prints its cause and the remedy.
+compiler_require() {
+	! compiler_choose || return 0
+	compiler_lack_say >&2
+	if [ -n "${CC-}" ]; then
+		echo "Set CC to such a compiler, or let Lokt find or install one: unset CC" >&2
+	else
+		echo "To install one, run in Lokt's source: tools/deps" >&2
+	fi
 	return 1
 }
 
@@ -151,6 +175,7 @@ build_in() {
 # build_targets TARGET…: builds these in build/, if that is configured. Otherwise it shares build-quick/ with tools/test,
 # and build/lokt and build/loktfs are links to that build.
 build_targets() {
+	compiler_require
 	echo "Building, which takes about a minute."
 	if [ -f build/meson-private/coredata.dat ]; then
 		build_in build '' "$@"

@@ -31,16 +31,6 @@ debian_make() {
 	check "the user" chroot "$DEBIAN" useradd -m -s /bin/bash ada
 }
 
-# debian_clang: makes clang 22 the default compiler, or skips the test. The gcc of Debian 13 is too old for Lokt.
-debian_clang() {
-	debian_run root >"$T/clang.log" 2>&1 <<-'END' || skip "cannot install clang 22: $(tail -n 1 "$T/clang.log")"
-		set -e
-		apt-get -qq update
-		DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends clang-22
-		ln -s /usr/bin/clang-22 /usr/local/bin/cc
-	END
-}
-
 # debian_run USER: runs the script on standard input in a login shell of that user, in Debian's own mount and pid namespaces.
 # With chroot(2) in place of pivot_root(2), the kernel would refuse user namespaces there.
 debian_run() {

@@ -12,10 +12,11 @@ tree=$(cd "$(dirname "$0")/../.." && pwd)
 build=$(cd "${LOKT_BUILD:-$tree/build}" && pwd) || exit 1
 release=$build/release-$1
 work=$release.work
+. "$tree/tools/build.sh"
 
 # The directory appears with one rename, so a build that was interrupted leaves no half of it.
 release_build() {
-	rm -rf "$work" && mkdir -p "$work/programs" &&
+	compiler_require && rm -rf "$work" && mkdir -p "$work/programs" &&
 		git -C "$tree" -c core.abbrev=7 archive "$commit" | tar -x -C "$work" &&
 		meson setup --buildtype=plain "$work/build" "$work" &&
 		ninja -C "$work/build" loktfs lokt &&

@@ -33,7 +33,7 @@ if unshare --mount true 2>/dev/null; then
 fi
 
 # On a bare machine, neither command asks for packages that cannot help.
-mkdir bare && ln -s "$(type -P dirname)" "$(type -P sed)" "$(type -P cat)" bare
+mkdir bare && ln -s "$(type -P dirname)" "$(type -P sed)" "$(type -P cat)" "$(type -P grep)" bare
 printf '#!/bin/sh\necho "asked for $1"; exit 77\n' >tools/deps
 ! env PATH="$T/bare" tools/test >said 2>&1 && [ "$(<said)" = "asked for build" ] || fail "tools/test continues without a compiler"
 if unshare --mount true 2>/dev/null; then
@@ -41,17 +41,22 @@ if unshare --mount true 2>/dev/null; then
 	grep -q '/dev/fuse is missing' said && ! grep -q asked said || fail "the quickstart installs packages without FUSE"
 fi
 
-# With a compiler that is too old, each command says only that, and what to do. The stand-in claims to be gcc 12.
+# With a CC that is too old, each command says only that, and what to do. The stand-in claims to be gcc 12.
 cp "$tools"/{deps,package} tools
-printf '#!/bin/sh\nexec %s -U__clang__ -U__GNUC__ -D__GNUC__=12 "$@"\n' "$(type -P cc)" | install /dev/stdin bin/cc
+real=$(type -P "${CC:-cc}")
+printf '#!/bin/sh\nexec %s -U__clang__ -U__GNUC__ -D__GNUC__=12 "$@"\n' "$real" | install /dev/stdin bin/cc
 for command in tools/{quickstart,deps,test} "tools/install --prefix $T/prefix" "tools/package --static $T"; do
 	# shellcheck disable=SC2086 # the command has words
-	! env -u CC -u SUDO_UID $command >said 2>&1 || fail "$command accepts gcc 12"
+	! CC=cc $command >said 2>&1 || fail "$command accepts gcc 12"
 	[ "$(head -n 1 said)" = "Lokt needs gcc 16 or clang 22 to build, but cc is gcc 12." ] || fail "$command does not name the compiler"
-	[ "$(grep -c . said)" = 3 ] && grep -q 'export CC=clang-22$' said || fail "$command does not say just what to do"
+	[ "$(grep -c . said)" = 2 ] && grep -q 'unset CC$' said || fail "$command does not say just what to do"
 done
-! env -u CC SUDO_UID=1000 tools/deps >said 2>&1 && grep -q 'sudo CC=' said || fail "it does not say that sudo drops CC"
-rm bin/cc
+ln -s cc bin/gcc
+! sh tools/test --ci >said 2>&1 && grep -q 'need gcc 16 .* gcc is gcc 12' said || fail "tools/test --ci accepts gcc 12"
+rm bin/gcc
+mv bin/cc old-cc
+printf '#!/bin/sh\nexec %s "$@"\n' "$real" | install /dev/stdin bin/cc
+unset CC
 : >tools/deps
 
 # The error comes first, and many lines of notes follow it.
@@ -131,6 +136,15 @@ for command in "${commands[@]}"; do
 	$command >said 2>&1 || fail "$command keeps the old compiler"
 	cp small.build meson.build
 done
+
+# If cc is too old, each command builds with a compiler that is installed beside it.
+mv bin/cc new-cc && cp old-cc bin/cc
+printf '#!/bin/sh\necho "$*" >>%s/compiled\nexec %s "$@"\n' "$T" "$real" | install /dev/stdin bin/gcc-16
+for command in "${commands[@]}" "tools/install --prefix $T/prefix"; do
+	rm -rf build build-quick compiled
+	$command >said 2>&1 && grep -q broken.c compiled || fail "$command does not use gcc-16"
+done
+mv new-cc bin/cc && rm bin/gcc-16 compiled
 
 # The playground is built once.
 ln -s /bin/true bin/etcd

@@ -6,7 +6,7 @@ T=$(mktemp -d) && cd "$T" || exit 1
 trap 'rm -rf "$T"' EXIT
 unset CC
 mkdir -p bin 'a checkout/tools' && cp "$tools"/{deps,build.sh,cache.sh} 'a checkout/tools'
-for program in cat dirname env fold grep mkdir mktemp paste rm sed tail true uniq; do
+for program in cat cp dirname env fold grep mkdir mktemp paste rm sed tail true uniq; do
 	ln -s "$(type -P $program)" bin
 done
 
@@ -35,7 +35,7 @@ omits() {
 	! grep -qE -e "$1" said || fail "it says '$1'"
 }
 
-for program in gcc meson ninja fusermount3 lowdown find; do
+for program in meson ninja fusermount3 lowdown find; do
 	mock $program :
 done
 mock cc 'echo gcc 16'
@@ -78,17 +78,63 @@ mock apt-get 'echo "E: Packages need to be removed but remove is disabled."; exi
 deps 1 build
 says 'need to be removed'
 
-# ---- without a compiler that can build Lokt, it installs nothing, since apt's gcc may be too old as well ----
+# ---- if cc cannot build Lokt, it installs clang-22 like any package, and says why ----
+: >lacking
+mock apt-cache 'echo "  Candidate: 1:22.1"'
+mock apt-get 'echo "apt-get $*" >&3; case $* in *install*clang-22*) cp offered bin/clang-22 ;; esac'
+mock clang-22 'echo clang 22' && cp bin/clang-22 offered
 for compiler in 'gcc 15' 'clang 21' missing; do
 	if [ "$compiler" = missing ]; then rm bin/cc; else mock cc "echo $compiler"; fi
-	deps 1 build
+	rm bin/clang-22
+	deps 0 build
 	says "but cc is $compiler"
-	omits Installing
+	says '^Installing .*: clang-22'
+	says 'meson setup needs CC=clang-22'
+	omits 'install.* gcc'
 done
+
+# ---- it uses a compiler that is installed, and refuses a CC that is too old ----
+mock dpkg-query 'echo installed'
+deps 0 build
+says 'CC=clang-22'
+omits apt-get
+mock gcc-16 'echo gcc 16'
+deps 0 build
+says 'CC=gcc-16'
+mock own-cc 'echo gcc 15'
+CC=own-cc deps 1 build
+says 'but own-cc is gcc 15'
+omits apt-get
+rm bin/{gcc-16,clang-22}
 mock own-cc 'echo clang 22'
-mock apt-get :
 CC=own-cc deps 0 build
-omits gcc
+omits .
+
+# ---- without clang-22 in apt, it installs nothing ----
+echo libcjson >lacking
+mock apt-cache :
+deps 1 build
+says 'apt has no clang-22'
+omits 'apt-get install|sudo CC='
+SUDO_UID=1000 deps 1 build
+says 'sudo CC='
+
+# ---- without sudo, or without apt, it prints the line for an admin, and downloads nothing ----
+mv bin/sudo sudo
+deps 77 first
+says 'apt-get install .* clang-22 libcjson-dev'
+omits Unpacking
+mv bin/apt-get apt-get
+deps 77 build
+says 'dnf install clang cjson-devel$'
+mv sudo apt-get bin
+
+# ---- etcd needs no compiler ----
+: >lacking
+mock etcd :
+CC=none deps 0 cluster
+omits .
+rm bin/etcd
 mock cc 'echo gcc 16'
 
 # ---- without a network, it shows apt's reason, and tools/test may continue ----

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # suites: elsewhere
-# An ordinary user with sudo and umask 002 follows the README on a minimal Debian 13, from a git URL of the last commit.
+# An ordinary user with sudo and umask 002 follows the README on a minimal Debian 13, from a git URL of the last commit. That
+# system has no compiler, and the user sets no variable.
 export LOKT_TEST_LIMIT=${LOKT_TEST_LIMIT:-2400}
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/debian-lib.sh" || exit 1
@@ -12,6 +13,10 @@ check "the group sudo" chroot "$DEBIAN" usermod -aG sudo ada
 echo 'ada ALL=(ALL) NOPASSWD: ALL' | install -m 440 /dev/stdin "$DEBIAN/etc/sudoers.d/ada"
 check "the repository" git clone -q --bare --no-local "$lib_tree" "$DEBIAN/srv/lokt.git"
 chroot "$DEBIAN" chown -R ada: /srv/lokt.git
+check "the team's group" chroot "$DEBIAN" groupadd ops
+awk -v to="$DEBIAN/srv/block." '/^```/ { file = file ? "" : to (++count); next } file { print >file }' "$lib_tree/README.md"
+mv "$(grep -l '^tools/install' "$DEBIAN"/srv/block.*)" "$DEBIAN/srv/private-install" &&
+	mv "$(grep -l '^sudo tools/install' "$DEBIAN"/srv/block.*)" "$DEBIAN/srv/team-install" || fail "the README lacks an install"
 
 # Each line of the session is echoed, and the first that fails ends it.
 debian_run ada >session 2>&1 <<'END'
@@ -21,22 +26,20 @@ git clone -q file:///srv/lokt.git
 cd lokt
 sudo apt-get -qq update
 sudo apt-get -qq install --no-install-recommends libcurl4-gnutls-dev >/dev/null
-# Debian 13 has no gcc 16, so Ada follows the advice.
-tools/quickstart >~/refusal.said 2>&1 && exit 1
-eval "$(grep 'export CC=' ~/refusal.said)" >/dev/null
 packages() { dpkg-query -W -f '${db:Status-Status} ${Package}\n' | sed -n 's/^installed //p' | sort; }
 packages >~/packages.before
 sudo find /usr/local /opt ! -type d >~/files.before
 
 tools/quickstart >~/quickstart.said
-tools/install >~/install.said
-eval "$(grep 'export PATH=' ~/install.said)"
-lokt mount
+. /srv/private-install
 lokt doctor
 printf 'all:\n\t@echo built >built\n' >~/Makefile
 (cd && lokt guard build -- make)
 tools/test --functional
 lokt guard build -- true
+. /srv/team-install
+sudo -u nobody /usr/local/bin/lokt guard build -- true
+sudo tools/install --remove
 tools/install --remove
 
 packages >~/packages.after
@@ -49,6 +52,8 @@ grep -E '^(skipped|[0-9]+ passed)' session
 
 cd "$DEBIAN/home/ada" || exit 1
 check "the quickstart names what it installs: $(<quickstart.said)" grep -q '^Installing .* meson ' quickstart.said
+check "the quickstart names the compiler: $(<quickstart.said)" grep -q '^Installing .* clang-22 ' quickstart.said
+same "the default compilers" "" "$(find "$DEBIAN"/usr/{,local/}bin -name cc -o -name gcc)"
 check "the mosaic is verified: $(<quickstart.said)" grep -qi verified quickstart.said
 check "the tests' programs are unpacked: $(grep '^tools/deps: ' "$T/session")" test -L lokt/.cache/bin/etcd
 same "the guarded job" built "$(<built)"

@@ -11,13 +11,13 @@
 need git systemd-nspawn nsenter pgrep
 git -C "$lib_tree" rev-parse HEAD >/dev/null 2>&1 || skip "this is no checkout"
 debian_make trixie sudo
-debian_clang
 mkdir "$DEBIAN/srv/lokt"
 git -C "$lib_tree" archive HEAD | tar -x -C "$DEBIAN/srv/lokt" || fail "cannot copy the last commit"
-# The guest has no network, so it gets the packages now that tools/install would ask for.
+# The guest has no network, so it gets the packages now that tools/install would ask for. Its cc is too old for Lokt.
 debian_run root >said 2>&1 <<'END' || skip "cannot make a Debian 13: $(tail -n 1 said)"
 set -e
-DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends libpam-systemd dbus-user-session dbus cron
+apt-get -qq update
+DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends libpam-systemd dbus-user-session dbus cron gcc
 /srv/lokt/tools/deps build
 END
 guest_adopt "$DEBIAN"

@@ -12,11 +12,11 @@ own_mounts
 version=$(awk 'END { print $1 }' "$lib_tree/tests/promises/releases.txt")
 release=$("$lib_tree/tests/promises/build-release.sh" "$version") || { code=$? && echo "$release" && exit $code; }
 debian_make trixie rsync
-debian_clang
 mkdir "$DEBIAN/srv/lokt"
 git -C "$lib_tree" archive HEAD | tar -x -C "$DEBIAN/srv/lokt" || fail "cannot copy the last commit"
 debian_run root >said 2>&1 <<'END' || skip "cannot make a Debian 13: $(tail -n 1 said)"
 set -e
+apt-get -qq update
 DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends libpam-systemd dbus-user-session dbus polkitd cron
 /srv/lokt/tools/deps build
 END

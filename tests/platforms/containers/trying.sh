@@ -66,7 +66,6 @@ before=$(checkout_list)
 line=$("$MANUAL" block lokt-containers.7 /checkout) || fail "the manual has no such line"
 eval "$line" >"$T/said" 2>&1 <<'END' || fail "$(tail -n 40 "$T/said")"
 ! grep -rlx "from the host" . || exit 1
-eval "$(tools/quickstart 2>&1 </dev/null | grep 'export CC=')" </dev/null >/dev/null
 tools/quickstart </dev/null && tools/test </dev/null
 exit
 END
