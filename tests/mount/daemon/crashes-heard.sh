@@ -30,6 +30,8 @@ told "The test's files are in $(echo "$T"/lokt-test.*)"
 echo 'smae a b c; true' >alone.sh
 refute "a script without lib.sh passes with an unknown command" "$lib_tree/tests/harness/helpers/strict" ./alone.sh
 
+# The sanitized build is always gcc's, so a machine without gcc has no such reports.
+type -P gcc >/dev/null || exit 0
 cat >faulty.c <<'END'
 #include <assert.h>
 #include <limits.h>
@@ -42,7 +44,7 @@ int main(int argc, char **argv)
 	return *argv[1] == 'o' ? INT_MAX - 1 + argc : 0;
 }
 END
-${CC:-cc} -fsanitize=address,undefined -o loktfs faulty.c && ./loktfs none || skip "${CC:-cc} has no working sanitizers here"
+gcc -fsanitize=address,undefined -o loktfs faulty.c && ./loktfs none || skip "gcc has no working sanitizers here"
 fails "$T/loktfs assert 2>&-" "faulty.c:6: main: Assertion"
 fails "$T/loktfs leak 2>&-" 'LeakSanitizer: detected memory leaks'
 fails "$T/loktfs overflow 2>&-" 'runtime error: signed integer overflow'
