@@ -21,13 +21,10 @@ programs_install() {
 	check "the install" install -t "$T/bin" "$1"/{lokt,loktfs}
 }
 
-# follow CODE TEXT [SED]: $who runs the page's block with this text for the mount $M, in the directory $work. It adds
-# the option that the page gives for a mount with many $watches.
+# follow CODE TEXT [SED]: $who runs the page's block with this text for the mount $M, in the directory $work.
 follow() {
-	local more=
-	((watches < 256)) || more=max_jobs=4096,
 	"$MANUAL" block lokt-upgrading.7 "$2" >recipe || fail "the manual has no block with $2"
-	$who "$1" sh -ec "cd $work; $(sed "s, --boot,,; s,/mnt/lokt,$M,; s|state=/var/lib/lokt-back|${more}state=$back|; ${3-}" recipe)"
+	$who "$1" sh -ec "cd $work; $(sed "s, --boot,,; s,/mnt/lokt,$M,; s|state=/var/lib/lokt-back|state=$back|; ${3-}" recipe)"
 }
 
 # kept: prints all that must arrive.
@@ -42,13 +39,16 @@ kept() {
 state_make() {
 	$who 0 bash -c "$(declare -f furnish); fail() { exit 1; }; M=$M L=$M/locks; furnish"
 	$who 0 lokt declare --mount "$M" render --slots 4 --everyone
+	$who 0 lokt declare --mount "$M" board --slots named --everyone
+	$who 0 lokt declare --mount "$M" board.a --everyone
 	$who 1 lokt guard --mount "$M" backup --overdue-after 26h -- false
 	$who 0 lokt lock --mount "$M" backup 1h # no run of that job
 	$who 0 bash -c 'for ((i = 0; i < $1; i++)); do : <"$0/locks/w$i@overdue=26h"; done' "$M" "$watches"
 	$who 0 lokt guard --mount "$M" token -- printenv LOKT_TOKEN
 	last_token=$(<"$T/said")
 	before=$(kept)
-	[[ $before = *'"plain"'*'"deploy"'*./alias*'"backup"'*render@slots=4* ]] || fail "the mount lacks something: $before"
+	[[ $before = *'"plain"'*'"deploy"'*./alias*'"backup"'*render@slots=4* && $before = *board@slots=named* ]] ||
+		fail "the mount lacks something: $before"
 }
 
 # arrived: the release serves $M, with the state and the options.

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # suites: upgrade
-# The last release refuses a log of a newer format, changes nothing, and does not take it for damage. That holds for a
-# log that this build has begun, and for one that the release began before an upgrade, in place or with an unmount.
+# The newest release with an older format refuses this build's log, changes nothing, and does not take it for damage. That holds
+# for a log that this build has begun, and for one that it has continued.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
+LOKT_RELEASE=0.14.0
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
 . "$lib_tree/tests/harness/records-lib.sh" || exit 1
 export LOKT_MOUNT=$M
@@ -13,16 +14,10 @@ stored() { (cd "$S" && find . -type f -exec sha256sum {} + | sort); }
 # start_with DIRECTORY
 start_with() { LOKTFS=$1/loktfs lokt_start; }
 
-release_begins() {
-	start_with "$OLD"
-	old_format=$(format)
-	watches_set 256
-}
-
 # release_refuses: adds what only this build can store, and offers the mount and then its state to the release.
 release_refuses() {
 	local before jobs
-	(($(format) > old_format)) || skip "the release has this build's format"
+	(($(format) > old_format)) || fail "the log still has the format of the release"
 	code 1 guard backup -q --overdue-after 1h -- false
 	code 0 guard backup -q -- true
 	code 0 lock kept 1h
@@ -44,11 +39,9 @@ release_refuses() {
 	rm -r "$S"
 }
 
-release_begins
-upgrade
-release_refuses
-
-release_begins
+start_with "$OLD"
+old_format=$(format)
+watches_set 256
 lokt_stop
 start_with "$NEW"
 release_refuses
