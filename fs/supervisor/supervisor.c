@@ -430,7 +430,6 @@ int supervise_on(struct options *options, const struct kept *kept)
 	if (!prepare(&supervisor))
 		return EXIT_FAILURE;
 	comeback_adopt(&supervisor.comeback, options);
-	hidden_protect(supervisor.comeback.below, options->mountpoint);
 	go_on(&supervisor, server_adopt(&supervisor) || server_ended(&supervisor));
 	return EXIT_SUCCESS;
 }

@@ -78,10 +78,6 @@ static inline bool event_needs_hold(enum event_kind kind)
 /* Returns the oldest version of the cluster's protocol that supports the event. */
 uint32_t event_rules(const struct event *event);
 
-/* Returns event_rules(), or a later version if the older ones read the event, but their engine calls it invalid
- * (rule "named-slots" in ../README.md). */
-uint32_t event_rules_to_succeed(const struct event *event);
-
 /* Serializes a proposal and appends the bytes to `out`. */
 void proposal_write(const struct proposal *proposal, struct text *out);
 

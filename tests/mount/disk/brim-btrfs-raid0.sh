@@ -12,7 +12,8 @@ brim_make btrfs-raid0
 LOKTFS=$unmarking/loktfs lokt_start
 same "grants of 0.14.0" 100 "$(brim_grants 100 0)"
 same "the marks of 0.14.0" "" "$(brim_marks)"
-brim_upgrade "$LOKTFS"
+lokt_stop
+lokt_start
 same "grants with room" 100 "$(brim_grants 100 0)"
 same "the marks" CCCC "$(brim_marks)"
 brim_fill

@@ -61,8 +61,8 @@ LOKTFS=$unmarking/loktfs lokt_start
 same "grants of 0.12.0" 7000 "$(brim_grants 7000 0)"
 mkdir "$T/fs/backup" && ln "$S"/reserve.[012] "$T/fs/backup"
 before=$(cksum "$T"/fs/backup/*)
-check "the upgrade" "$LOKTFS" --upgrade "$M"
-lokt_started
+lokt_stop
+lokt_start
 brim_token >/dev/null
 same "the files without a mark" "" "$(unmarked "$S"/reserve.[012] "$(lib_stored | tail -n 1)")"
 same "the backup" "$before" "$(cksum "$T"/fs/backup/*)"
@@ -76,7 +76,8 @@ lokt_stop
 brim_make btrfs
 LOKTFS=$unmarking/loktfs lokt_start
 same "a few grants of 0.12.0" 1000 "$(brim_grants 1000 0)"
-brim_upgrade "$LOKTFS"
+lokt_stop
+lokt_start
 brim_fill
 brim_writer_start
 # Btrfs keeps the short new file in its metadata, so the first line fails: see reserve.h.

@@ -52,7 +52,8 @@ mirror_attach a b
 LOKTFS=$marking/loktfs lokt_start
 same "grants of 0.13.0" 100 "$(brim_grants 100 0)"
 same "the marks of 0.13.0" CCCC "$(brim_marks)"
-brim_upgrade "$LOKTFS"
+lokt_stop
+lokt_start
 same "the marks after the upgrade" "" "$(brim_marks)"
 lokt_stop
 mirror_detach

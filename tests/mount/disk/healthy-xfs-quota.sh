@@ -33,7 +33,8 @@ fares_well "a new state"
 quota_make 20
 LOKTFS=$greedy/loktfs lokt_start audit_max=4M
 within "the MiB that 0.13.0 takes" 16 20 "$(du -sm "$S" | cut -f 1)"
-brim_upgrade "$LOKTFS"
+lokt_stop
+lokt_start audit_max=4M
 fares_well "an upgraded state"
 
 for mib in 20 14; do

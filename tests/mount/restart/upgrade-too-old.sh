@@ -2,7 +2,7 @@
 # suites: once extra
 # An upgrade in place refuses the newest daemon that is too old, which keeps its locks. An unmount leads on.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
-LOKT_RELEASE=0.5.0
+LOKT_RELEASE=0.14.0
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
 
 lokt_start
@@ -11,7 +11,7 @@ holder='' waiter=''
 hold holder x
 queue waiter x
 "$NEW/loktfs" --upgrade "$M" 2>said && fail "the upgrade goes on"
-told "cannot be upgraded in place; when no job runs, unmount and mount again"
+told "is $RELEASE or earlier, and cannot be upgraded in place; when no job runs, unmount and mount again"
 check "the release still serves" served_by "$OLD"
 same "the holder and the waiter" "[$holder,$waiter]" "$(status x '[.holder.pid, .waiters[].pid]' -c)"
 let_go "$holder"

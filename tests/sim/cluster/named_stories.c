@@ -1,6 +1,4 @@
-/* Tests rule 68 in fs/cluster/README.md: pools with named slots work across hosts, once no old host is left. See story.h. */
-#include "core/state/job.h"
-#include "fs/cluster/machine/machine.h"
+/* Tests rule 68 in fs/cluster/README.md: pools with named slots work across hosts. See story.h. */
 #include "story.h"
 
 static void declare(enum record_kind kind, const char *file)
@@ -12,24 +10,6 @@ static void release(struct request *request)
 {
 	act_release(succeeds(request)->process);
 	pass(10 * MS);
-}
-
-static void an_old_host_allows_no_pool(void)
-{
-	struct request *request;
-
-	host_make_old(&hosts[2], RULES_LIVE);
-	all_serve();
-	ends(act_declare(on(0), RECORD_CREATE, named_missing()), ERR_OLD_HOST);
-	declare(RECORD_CREATE, "k@slots=2");
-	/* The engine would watch the job before it refuses the request, and the old host's engine never sees it. */
-	request = ends(ask(on(0), EVENT_ACQUIRE, "k@take=2,overdue=1h"), ERR_INVALID);
-	expect(!job_find(observer->engine, "k", request->process->who.uid));
-	host_upgrade(&hosts[2]);
-	pass(SECOND);
-	all_serve();
-	while (named_missing())
-		declare(RECORD_CREATE, named_missing());
 }
 
 static void a_waiter_holds_back_what_it_needs(void)
@@ -104,7 +84,8 @@ static void leases_share_a_label(void)
 static void all_hosts_share_named_slots(void)
 {
 	acts_named = true;
-	an_old_host_allows_no_pool();
+	while (named_missing())
+		declare(RECORD_CREATE, named_missing());
 	a_waiter_holds_back_what_it_needs();
 	a_group_holds_back_one_slot();
 	only_slots_in_service_are_chosen();
