@@ -550,7 +550,6 @@ static struct log_view log_of(const cJSON *json, struct document *document)
 	const cJSON *settings = json_object(json, "settings");
 
 	return (struct log_view){TEXT(h), NUMBER(seq, 0), NUMBER(next_token, 0),
-		.rules = json_int(settings, "rules", 0),
 		.max_file_size = json_int(settings, "max_file_size", INT64_MAX),
 		.limits = LIST("settings", limit_view)};
 }
@@ -566,7 +565,6 @@ static void mount_view_fill(void *out, cJSON *json, struct document *document)
 	*(struct mount_view *)out = (struct mount_view){TEXT(host), NUMBER(version, 0),
 		NUMBER(timeout_ms, -1), .now_ms = TIME("now"),
 		.loading = cJSON_IsNull(json_member(json, "locks")),
-		.writable = json_true(json, "log_writable"),
 		.unwritable = cJSON_IsFalse(json_member(json, "log_writable")),
 		.daemon = daemon_of(json_object(json, "daemon")),
 		.log = log_of(json_object(json, "log"), document),

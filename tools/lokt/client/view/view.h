@@ -183,7 +183,7 @@ struct lock_view {
 	const char *name, *state;
 	bool free;    /* it is neither held nor frozen */
 	bool deleted; /* the locked file has been removed */
-	/* Whether the name has a job record. Both are false if the daemon does not say. */
+	/* Whether the name has a job record. Both are false for a path, and in status.json. */
 	bool recorded, unrecorded;
 	struct party *holders, *waiters;
 	/* Those who lost it with this host's session, and have not unlocked it. */
@@ -264,7 +264,7 @@ struct daemon_view {
 /* The log's newest entry, and the settings that it records. */
 struct log_view {
 	const char *h;
-	int64_t seq, next_token, rules;
+	int64_t seq, next_token;
 	int64_t max_file_size; /* or INT64_MAX */
 	struct limit_view *limits;
 };
@@ -279,8 +279,7 @@ struct mount_view {
 	int64_t version, now_ms;
 	int64_t timeout_ms; /* the default timeout, or -1 */
 	bool loading;       /* this host has not read its cluster's locks yet */
-	/* Whether grants can be logged. Both are false if the daemon does not say. */
-	bool writable, unwritable;
+	bool unwritable;    /* grants cannot be logged; only the summary says so */
 	struct daemon_view daemon;
 	struct log_view log;
 	struct totals totals;

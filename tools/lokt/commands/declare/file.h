@@ -12,10 +12,6 @@ struct mount;
 
 #define DESCRIPTION_MAX 1024 /* the longest description of a declaration, in bytes */
 
-/* Why a mount whose rules are older than version 7 refuses a pool with named slots. */
-#define NAMED_IS_TOO_NEW                                                                           \
-	"this mount, or another host of its cluster, runs a loktfs that is too old for them; upgrade it"
-
 struct declared_file {
 	char name[NAME_MAX + 1]; /* the file's name in declared/; "" if the file does not exist */
 	struct terms terms;

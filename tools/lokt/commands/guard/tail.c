@@ -241,8 +241,7 @@ static bool is_watched(const struct duty *duty, const char *name, int64_t uid)
 	struct records *records = records_read(duty->mount, name);
 	const struct record *record = records_find(records, name, uid);
 	const bool watched = record->watched &&
-		(duty->request->overdue_ms || duty->request->every_ms ||
-			record_counts_every_hold(duty->mount, record));
+		(duty->request->overdue_ms || duty->request->every_ms || record->declared);
 
 	view_free(records);
 	return watched;

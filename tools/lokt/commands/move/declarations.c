@@ -88,8 +88,6 @@ static const char *declaration_conflict(
 		(declared_load(&there, transfer->declared, declared) != 0 ||
 			!declared_equal(&there, file)))
 		return "the mount declares it differently; remove that with lokt declare --remove";
-	if (file->terms.named && transfer->status->log.rules < 7)
-		return "it has named slots, and " NAMED_IS_TOO_NEW;
 	return NULL;
 }
 

@@ -268,7 +268,7 @@ static const char *watch_clause(const struct reasons *reasons)
 
 	if (!job->watched)
 		return "";
-	if (!reasons->counts)
+	if (!job->declared)
 		return "; is no run of the watched job";
 	view_each(holder, reasons->status, holders)
 		lost |= holder->state == PARTY_LOST_RUN;
@@ -293,7 +293,7 @@ static void repeat_advise(struct advice *advice, const struct reasons *reasons)
 {
 	const struct record *job = reasons->job;
 
-	if (job->watched && !reasons->counts && (job->trouble || job->watch.acked))
+	if (job->watched && !job->declared && (job->trouble || job->watch.acked))
 		advice_add(advice,
 			"repeats the job, and a success ends its trouble; add the job's other locks and flags",
 			"lokt guard %s --overdue-after %s -- COMMAND", reasons->name,

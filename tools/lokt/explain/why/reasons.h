@@ -23,7 +23,6 @@ struct reasons {
 	enum role role;                 /* the caller's, for this name */
 	/* The record that the caller's run would count for, or `no_record`. */
 	const struct record *job;
-	bool counts;  /* `job` is watched, and takes any hold for a run */
 	bool trouble; /* the caller has printed a job's trouble, so "is free" would mislead */
 	int64_t node; /* the number of the file in the log; 0: not known */
 	off_t reach;  /* how many bytes at the end of the log were read */
