@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# suites: once
+# suites: once extra
 # Checks that the instructions of an import are linear in its declarations, also beside as many declarations and leases.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 need valgrind
