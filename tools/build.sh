@@ -50,12 +50,12 @@ compiler_fits() {
 	esac
 }
 
-# compiler_choose: succeeds if CC, or else cc, can build Lokt. If CC is unset and cc cannot, it exports an installed gcc-16 or
-# clang-22 as CC. It leaves CC unset for a good cc, because meson uses ccache only then.
+# compiler_choose: succeeds if CC, or else cc, can build Lokt. If CC is unset and cc cannot, it exports an installed compiler
+# that can as CC. It leaves CC unset for a good cc, because meson uses ccache only then.
 compiler_choose() {
 	! compiler_fits "${CC:-cc}" || return 0
 	[ -z "${CC-}" ] || return 1
-	for candidate in gcc-16 clang-22; do
+	for candidate in gcc-16 clang-22 gcc clang; do
 		! compiler_fits $candidate || { export CC=$candidate && return; }
 	done
 	return 1

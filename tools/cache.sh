@@ -64,7 +64,7 @@ files_extract() {
 # programs_relocate ROOT: each program finds its libraries in ROOT, and its other files through tests/harness/helpers/unpacked.c.
 # Go programs need neither.
 programs_relocate() {
-	libraries=$(cd "$1" && echo usr/lib/*-linux-*)
+	libraries=$(dpkg-query -L "libc6:$(dpkg --print-architecture)" | sed -n 's,.*/\([^/]*\)/libc\.so\.6$,usr/lib/\1,p')
 	patchelf=$(PATH=$PATH:$1/usr/bin command -v patchelf) &&
 		${CC:-cc} -O2 -D_GNU_SOURCE -shared -fPIC -o "$1/usr/lib/lokt-unpacked.so" "$tree/tests/harness/helpers/unpacked.c" || return
 	find "$1/usr/bin" "$1/usr/sbin" -type f ! -name patchelf | while IFS= read -r program; do

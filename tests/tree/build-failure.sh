@@ -43,7 +43,8 @@ fi
 
 # With a CC that is too old, each command says only that, and what to do. The stand-in claims to be gcc 12.
 cp "$tools"/{deps,package} tools
-real=$(type -P "${CC:-cc}")
+read -r real flags <<<"${CC:-cc}"
+real="$(type -P "$real") $flags"
 printf '#!/bin/sh\nexec %s -U__clang__ -U__GNUC__ -D__GNUC__=12 "$@"\n' "$real" | install /dev/stdin bin/cc
 for command in tools/{quickstart,deps,test} "tools/install --prefix $T/prefix" "tools/package --static $T"; do
 	# shellcheck disable=SC2086 # the command has words

@@ -89,7 +89,7 @@ for compiler in 'gcc 15' 'clang 21' missing; do
 	deps 0 build
 	says "but cc is $compiler"
 	says '^Installing .*: clang-22'
-	says 'meson setup needs CC=clang-22'
+	says 'export CC=clang-22$'
 	omits 'install.* gcc'
 done
 
@@ -106,6 +106,10 @@ CC=own-cc deps 1 build
 says 'but own-cc is gcc 15'
 omits apt-get
 rm bin/{gcc-16,clang-22}
+mock gcc 'echo gcc 16'
+deps 0 build
+says 'CC=gcc$'
+rm bin/gcc
 mock own-cc 'echo clang 22'
 CC=own-cc deps 0 build
 omits .
@@ -118,15 +122,20 @@ says 'apt has no clang-22'
 omits 'apt-get install|sudo CC='
 SUDO_UID=1000 deps 1 build
 says 'sudo CC='
+mock apt-get 'echo "E: Failed to fetch"; exit 100'
+deps 1 build
+says 'repeat this with a network'
 
 # ---- without sudo, or without apt, it prints the line for an admin, and downloads nothing ----
 mv bin/sudo sudo
 deps 77 first
 says 'apt-get install .* clang-22 libcjson-dev'
+says 'set CC'
 omits Unpacking
 mv bin/apt-get apt-get
 deps 77 build
 says 'dnf install clang cjson-devel$'
+says 'set CC'
 mv sudo apt-get bin
 
 # ---- etcd needs no compiler ----
