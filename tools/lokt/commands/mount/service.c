@@ -15,6 +15,7 @@
 #include "client/setup/remount.h"
 #include "client/setup/setup.h"
 #include "core/base/mount_advice.h"
+#include "core/base/password.h"
 #include "ctrl_c.h"
 #include "launch.h"
 #include "shown_options.h"
@@ -255,6 +256,37 @@ static void drop_in_settle(char *path, const char *text)
 	rmdir(path);
 }
 
+#define PASSWORD_ADVICE "into a file with mode 0600, and mount with user=NAME,password_file=FILE"
+
+/* Checks that the unit's `options` do not show etcd's password to all users. Pass NULL if the unit keeps its options. Returns false
+ * after a message if they have a new password. A password that the drop-in has already only gets a warning, since a refusal
+ * would not hide it. */
+static bool password_check(const char *point, const char *options)
+{
+	char path[PATH_MAX], earlier[LAUNCH_OPTIONS];
+	size_t len = 0, earlier_len = 0;
+
+	drop_in_path(path, point);
+	char *text = json_slurp(path);
+
+	options_read(earlier, text ? text : "");
+	free(text);
+	const char *shown = password_find(earlier, &earlier_len);
+	const char *password = password_find(options ? options : earlier, &len);
+
+	if (!password)
+		return true;
+	if (shown && len == earlier_len && memcmp(password, shown, len) == 0) {
+		say("every user can read etcd's password in %s; change it, put the new one " PASSWORD_ADVICE,
+			path);
+		return true;
+	}
+	say("cannot give etcd's password to the systemd unit of %s, where every user could read it; "
+	    "put it " PASSWORD_ADVICE,
+		point);
+	return false;
+}
+
 /* Gives the unit the options of `launch`, and calls `act`. If either fails, it restores the unit's earlier options. */
 static bool options_try(const struct launch *launch, const struct unit_attempt *attempt,
 	bool (*act)(const struct unit_attempt *))
@@ -262,6 +294,8 @@ static bool options_try(const struct launch *launch, const struct unit_attempt *
 	static char extras[2 * LAUNCH_OPTIONS];
 	char path[PATH_MAX];
 
+	if (!password_check(launch->point, launch->options))
+		return false;
 	extras_find(launch, extras);
 	drop_in_path(path, launch->point);
 	char *earlier = json_slurp(path);
@@ -372,6 +406,7 @@ bool service_start(const char *point)
 	struct unit_attempt attempt = {.point = point};
 
 	attempt.was_starting = unit_is_starting(false, unit_name(attempt.unit, SETUP_UNIT, point));
+	password_check(point, nullptr);
 	ctrl_c_defer();
 	const bool started = unit_restart(&attempt);
 
