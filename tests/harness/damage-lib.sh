@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # For tests that damage the log of a single host: sourced after lib.sh.
 
-# attributes_work: the file system of the test has extended attributes, without which no damaged log is refused.
+# attributes_work: the file system of the test has extended attributes.
 attributes_work() {
 	python3 -c 'import os, sys; os.setxattr(sys.argv[1], "user.probe", b"")' "$T" 2>/dev/null
 }
@@ -11,8 +11,9 @@ attributes_need() {
 	attributes_work || skip "no extended attributes in $T"
 }
 
-# safe_note_drop: removes the note of the last synced line, as a copy without attributes does. No damage is refused then.
+# safe_note_drop: removes the note of the last synced line, so that no damage is refused.
 safe_note_drop() {
+	rm -f "$S/safe"
 	python3 -c 'import os, sys
 if "user.lokt.safe" in os.listxattr(sys.argv[1]):
     os.removexattr(sys.argv[1], "user.lokt.safe")' "$S/end" 2>/dev/null

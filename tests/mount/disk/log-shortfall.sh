@@ -121,13 +121,26 @@ for request in 'echo 1h >"$M/freezes/x"' ': >"$M/declared/x"' ': >"$M/files/x"; 
 	log_refused "$request" "ends after entry"
 done
 
-# ---- A copy without attributes gets its note when it is mounted ----
+# ---- A copy without attributes is refused too, and the way out works there ----
 fresh
 rm -r "$S" && cp -r "$T/sound" "$S" || exit 1
-lokt_start
-lokt_stop
 flip "$file" $((between + 30))
 log_refused "a plain copy" "is damaged after entry"
+log_give_up "a plain copy"
+lokt_start
+lokt_stop
+lokt_start
+
+# ---- A state without the file "safe", or without any note, gets it when it is mounted ----
+for drop in "rm $S/safe" safe_note_drop; do
+	fresh
+	$drop
+	lokt_start
+	lokt_stop
+	mv "$S" "$T/mounted" && cp -r "$T/mounted" "$S" && rm -r "$T/mounted" || exit 1
+	flip "$file" $((between + 30))
+	log_refused "$drop" "is damaged after entry"
+done
 
 # ---- A live mount goes on without the lines, and so does the next one ----
 fresh
