@@ -133,6 +133,37 @@ void choice_message_service_left(const struct options *options, struct choice_ve
 			"lokt unmount ", words[0], disk, words[0], words[1]);
 }
 
+void choice_message_unit_lacks_state(
+	const struct options *options, const struct candidate_dir *found)
+{
+	static char words[3][WORD_QUOTED];
+	char why[WHY];
+
+	finding_write(found, why);
+	word_quote(words[0], options->mountpoint);
+	word_quote(words[1], found->state.path);
+	message(LOG_ERR,
+		"cannot mount at %s: its systemd unit has no state= of its own, but it was served from %s, %s; "
+		"to start without those locks, give it state=%s; "
+		"to keep them, put the earlier state= into the unit's OPTIONS if you have edited it, "
+		"and otherwise run:\tlokt mount %s -o state=%s",
+		words[0], words[1], why, word_quote(words[2], options->state), words[0], words[1]);
+}
+
+void choice_message_disk_absent(
+	const struct options *options, const struct progress *last, const char *consent)
+{
+	static char words[2][WORD_QUOTED];
+
+	message(LOG_ERR,
+		"cannot mount at %s: its state is in %s, but nothing is mounted at %.*s, "
+		"so locks that are still leased could be granted again; mount that disk first; "
+		"to start without the earlier locks, run this%s and mount again:\tmkdir -p %s && touch %s",
+		options->mountpoint, last->state.path, (int)last->disk, last->state.path,
+		geteuid() == 0 ? " as root" : "", word_quote(words[0], options->state),
+		word_quote(words[1], consent));
+}
+
 static void alone_refuse(const struct options *options, const struct former_state *left)
 {
 	static char words[2][WORD_QUOTED];

@@ -39,4 +39,12 @@ void choice_message_unnoted(const struct options *options);
 /* Reports why a mount refuses to start: it would grant the locks of the service that `left` has served. */
 void choice_message_absent(const struct options *options, const struct former_state *left);
 
+/* Refuses a start by the systemd unit, whose options no longer name the directory `found`, which may still have locks. */
+void choice_message_unit_lacks_state(
+	const struct options *options, const struct candidate_dir *found);
+
+/* Refuses a start because the disk in the note `last` is not mounted. `consent` is the path of the file that overrides this. */
+void choice_message_disk_absent(
+	const struct options *options, const struct progress *last, const char *consent);
+
 #endif
