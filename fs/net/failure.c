@@ -5,8 +5,7 @@
 
 const struct failure failure_full = {ETCD_FULL,
 	"its quota is reached; "
-	"raise --quota-backend-bytes or run `etcdctl compact` and `etcdctl defrag`, then `etcdctl alarm disarm`; "
-	"before etcd 3.6, also give each mount the quota as etcd_quota="};
+	"raise --quota-backend-bytes or run `etcdctl compact` and `etcdctl defrag`, then `etcdctl alarm disarm`"};
 const struct failure failure_leaderless = {ETCD_UNAVAILABLE,
 	"it has no leader; check that a majority of the members is running and connected"};
 const struct failure failure_late = {

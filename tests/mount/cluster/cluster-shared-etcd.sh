@@ -7,10 +7,10 @@
 quota=$((32 << 20))
 head -c 100000 /dev/urandom >data
 
-# shared_start KEY: starts an etcd in which this key has an old revision, and sets `revision` to that.
+# shared_start KEY [QUOTA]: starts an etcd in which this key has an old revision, and sets `revision` to that.
 shared_start() {
 	key=$1
-	etcd_start 1 --quota-backend-bytes $quota --bcrypt-cost 4 --unsafe-no-fsync
+	etcd_start 1 --quota-backend-bytes="${2-$quota}" --bcrypt-cost 4 --unsafe-no-fsync
 	revision=$(etcd_ctl put "$key" old -w json | jq .header.revision)
 	check "a second revision" etcd_ctl put "$key" new
 }
@@ -64,15 +64,34 @@ refute "etcd has never been compacted" has_history
 same "etcd's alarms" "" "$(etcd_ctl alarm list)"
 lokt_stop
 
-# ---- a user that may read only lokt/ ----
+# ---- a host that is not told the quota learns it. It may refuse a write to a file, but etcd does not fill up ----
 
 shared_start other/config
+host_start untold
+for _ in {1..400}; do cp data "$M/files/data" 2>/dev/null; done
+same "etcd's alarms" "" "$(etcd_ctl alarm list)"
+same "the quota" $quota "$(jq .cluster.quota_bytes "$M/status.json")"
+refute "etcd has never been compacted" has_history
+lokt_stop
+
+# ---- an etcd without a quota gets that of the option ----
+
+shared_start other/config -1
+host_start unlimited etcd_quota=$quota
+write 250
+refute "etcd has never been compacted" has_history
+same "the quota" $quota "$(jq .cluster.quota_bytes "$M/status.json")"
+lokt_stop
+
+# ---- a user that may read only lokt/ ----
+
+shared_start other/config $((64 * quota))
 for words in 'user add root:secret' 'user add lokt:hush' 'role add lokt' 'user grant-role lokt lokt' \
 	'role grant-permission lokt --prefix readwrite lokt/' 'auth enable'; do
 	# shellcheck disable=SC2086 # the words are arguments
 	check "etcdctl $words" etcd_ctl $words
 done
 ETCD_CTL_FLAGS=(--user root:secret)
-host_start limited user=lokt:hush,etcd_quota=$((64 * quota))
+host_start limited user=lokt:hush
 wait_until 10 compacts || fail "etcd is never compacted: $(jq .cluster "$M/status.json")"
 refute "a complaint about the look" grep 'permission denied' "$T/daemon.log" "$M/status.json"
