@@ -10,6 +10,8 @@ gets() {
 	same "LOKT_SLOT of guard ${*:2}" "$1" "$(<said)"
 }
 
+code 1 guard gpu --take 2 --mount "$T" -- true
+refute "without a mount, it advises a size" grep -e --slots said
 single old
 code 64 guard gpu --take 2 -- true
 told "add --slots"

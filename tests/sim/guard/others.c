@@ -13,7 +13,6 @@
 #include "commands/guard/report.h"
 #include "commands/guard/tail.h"
 #include "commands/guard/warden_log.h"
-#include "explain/refusal.h"
 #include "world.h"
 
 #define SLEPT_MS 4321 /* how far CLOCK_MONOTONIC is behind */
@@ -68,12 +67,6 @@ char process_state(int64_t pid)
 enum container_end process_container_end(void)
 {
 	return world.plan.container ? CONTAINER_ENDS : CONTAINER_STAYS;
-}
-
-int refusal_say(
-	const struct mount *mount, enum deed deed, const char *names, int err, int64_t waited_ms)
-{
-	return CODE_ERROR;
 }
 
 const char *__wrap_advice_lokt(void)

@@ -445,7 +445,7 @@ static void *guard_main(void *unused)
 
 	duty->granted_ms = world.granted_ms = world.now_ms;
 	kernel.supervises = true;
-	_exit(err ? 1 : supervise_run(duty));
+	_exit(err || supervise_prepare(duty) ? 1 : supervise_run(duty));
 }
 
 void guard_start(void)

@@ -18,7 +18,7 @@ def listed_flags(command: str) -> dict[str, None]:
 
 
 def usage() -> Outputs:
-    for wrong in "--take 2", "--slots 2 --take 3", "--grace 1m --ttl 1m":
+    for wrong in "--slots 2 --take 3", "--grace 1m --ttl 1m":
         sh(f"lokt guard a {wrong} -- true", 64)
     sh("lokt name a b", 64)
     return {f"{command} --help": listed_flags(command) for command in "guard lock unlock audit stats mount unmount name".split()}
@@ -35,6 +35,7 @@ def mounting() -> None:
 
 
 def guards() -> None:
+    sh("lokt guard a --take 2 -- true", 64)
     same("LOKT_SLOT", "1,2 0,1\n", sh("lokt guard a --slots 3 -- lokt guard b+a --slots 3 --take 2 -- printenv LOKT_SLOT"))
     sh("lokt guard a --max-time 50ms --kill-after 1s -- sleep 60", 124)
     sh("lokt guard a -o -- printenv LOKT_FD", 1)

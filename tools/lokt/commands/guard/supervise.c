@@ -20,7 +20,6 @@
 #include "client/proc/process.h"
 #include "core/base/outcome.h"
 #include "courier.h"
-#include "explain/refusal.h"
 #include "report.h"
 #include "client/mount/request.h"
 #include "client/mount/timed_call.h"
@@ -364,27 +363,39 @@ void duty_finish(struct duty *duty)
 		mount_settle(duty->mount); /* a release, and not the death of a holder */
 }
 
+/* supervise_prepare() fills these in for supervise_run(). */
+static struct {
+	struct watchdog watchdog;
+	struct launch launch;
+} prepared;
+
+int supervise_prepare(const struct duty *duty)
+{
+	launch_note(&prepared.launch);
+	const int err = watchdog_init(&prepared.watchdog, duty->mount, duty->request->names,
+		&duty->hold, duty->renewer.lease);
+
+	if (err) /* or a further attempt would note the wrong mask */
+		sigprocmask(SIG_SETMASK, &prepared.launch.mask, NULL);
+	return err;
+}
+
 int supervise_run(struct duty *duty)
 {
-	static struct watchdog watchdog;
+	struct watchdog *const watchdog = &prepared.watchdog;
 	static struct supervisor supervisor;
 	struct report end = {0};
 	struct tail tail = {.from = tail_size()};
-	struct launch launch;
 	bool parted = true;
 	int err;
 
-	launch_note(&launch);
-	if ((err = watchdog_init(&watchdog, duty->mount, duty->request->names, &duty->hold,
-		     duty->renewer.lease)))
-		return refusal_say(duty->mount, DEED_READ, duty->request->names, err, 0);
 	supervisor.duty = duty;
 	duty->init = getpid() == 1;
-	if ((err = supervisor_start(&supervisor, &watchdog, &launch))) {
+	if ((err = supervisor_start(&supervisor, watchdog, &prepared.launch))) {
 		say("cannot start %s: %s", duty->argv[0], strerror(err));
 		return CODE_ERROR;
 	}
-	duty->replicated = watchdog.cluster && !duty->reentered;
+	duty->replicated = watchdog->cluster && !duty->reentered;
 	const bool reported = command_await(&supervisor, &end);
 
 	if (!reported)
@@ -393,15 +404,15 @@ int supervise_run(struct duty *duty)
 	if (end.code == CODE_OK && !end.unstarted && (end.terminated || supervisor.terminated))
 		clean_exit_note(duty, &end);
 	if (reported)
-		parted = warden_part(&supervisor, end.stays, watchdog.cluster);
+		parted = warden_part(&supervisor, end.stays, watchdog->cluster);
 	if (duty->replicated)
 		release_await(&supervisor, parted);
 	if (end.unstarted)
 		return CODE_ERROR;
-	const bool hangs = !parted || (watchdog.cluster && end.stuck);
+	const bool hangs = !parted || (watchdog->cluster && end.stuck);
 
-	if (watchdog.awaited && !end.stays && end.outcome != OUTCOME_NONE)
-		release_confirm(&supervisor, &watchdog, end.outcome);
+	if (watchdog->awaited && !end.stays && end.outcome != OUTCOME_NONE)
+		release_confirm(&supervisor, watchdog, end.outcome);
 	else if (!hangs) /* else any further call to the mount would hang too */
 		duty_finish(duty);
 	if (end.code != CODE_OK && !hangs && !duty->reentered)

@@ -516,7 +516,15 @@ int watchdog_init(struct watchdog *watchdog, const struct mount *mount, const ch
 		(watchdog->epoll = epoll_create1(EPOLL_CLOEXEC)) < 0 ||
 		epoll_ctl(watchdog->epoll, EPOLL_CTL_ADD, watchdog->wake, &wake) < 0)
 		return errno;
-	return confirm_begin(watchdog);
+	const int err = confirm_begin(watchdog);
+
+	if (err) {
+		close(watchdog->timer);
+		close(watchdog->news);
+		close(watchdog->wake);
+		close(watchdog->epoll);
+	}
+	return err;
 }
 
 int watchdog_start(struct watchdog *watchdog)
