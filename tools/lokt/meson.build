@@ -1,7 +1,7 @@
 # The lokt command. The playground links base/ too. ../demos/ and ../packaging/image/ add `lokt demo`.
 base_sources = os_sources + files(
   'base/args.c', 'base/demo_dir.c', 'base/duration.c', 'base/follow.c', 'base/help.c', 'base/interrupter.c', 'base/json.c',
-  'base/json_exact.c', 'base/library.c', 'base/lines.c', 'base/moment.c', 'base/output.c', 'base/placeholders.c',
+  'base/json_exact.c', 'base/library.c', 'base/lines.c', 'base/moment.c', 'base/output.c',
   'base/processes.c', 'base/prose.c',
   'base/vm_child.c', 'base/spelling.c', 'base/statusline.c', 'base/str.c', 'base/system.c', 'base/table.c', 'base/user.c',
 )

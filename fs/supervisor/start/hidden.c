@@ -2,28 +2,16 @@
 #include "hidden.h"
 
 #include <dirent.h>
-#include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
 #include "core/base/mount_advice.h"
-#include "core/base/placeholder.h"
+#include "fs/os/placeholders.h"
 #include "fs/store/state_file.h"
 #include "fs/system/proc/fuser.h"
 #include "fs/system/message.h"
-
-static bool is_placeholder(int dir, const char *name)
-{
-	char target[sizeof(PLACEHOLDER_TARGET) + 1] = "";
-
-	return readlinkat(dir, name, target, sizeof(target) - 1) > 0 &&
-		strcmp(target, PLACEHOLDER_TARGET) == 0;
-}
 
 /* Adds the name of each entry of `dir` to `found`, except for the placeholders. */
 static void names_find(int dir, struct sample *found)
@@ -32,8 +20,7 @@ static void names_find(int dir, struct sample *found)
 	const struct dirent *entry;
 
 	while (entries && (entry = readdir(entries)))
-		if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0 &&
-			!is_placeholder(dir, entry->d_name))
+		if (entry_is_ordinary(dir, entry->d_name))
 			sample_add(found, entry->d_name);
 	if (entries)
 		closedir(entries);
@@ -45,7 +32,7 @@ static bool entry_exists(int dir, const char *name)
 {
 	struct stat st;
 
-	return fstatat(dir, name, &st, AT_SYMLINK_NOFOLLOW) == 0 && !is_placeholder(dir, name);
+	return fstatat(dir, name, &st, AT_SYMLINK_NOFOLLOW) == 0 && entry_is_ordinary(dir, name);
 }
 
 void hidden_warn(int dir, const char *mountpoint)
@@ -75,28 +62,7 @@ void hidden_warn(int dir, const char *mountpoint)
 			mountpoint, names, overlap);
 }
 
-/* Returns true if the mount point lies below a sticky directory, such as /tmp. */
-static bool is_temporary(const char *mountpoint)
-{
-	char path[PATH_MAX], *slash;
-	struct stat st;
-
-	snprintf(path, sizeof(path), "%s", mountpoint);
-	while ((slash = strrchr(path, '/')) && slash != path) {
-		*slash = '\0';
-		if (stat(path, &st) == 0 && (st.st_mode & S_ISVTX))
-			return true;
-	}
-	return false;
-}
-
 void hidden_protect(int dir, const char *mountpoint)
 {
-	static const char *const names[] = {PLACEHOLDER_NAMES};
-
-	if (is_temporary(mountpoint))
-		return;
-	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
-		if (symlinkat(PLACEHOLDER_TARGET, dir, names[i]) != 0 && errno != EEXIST)
-			return;
+	placeholders_make(dir, mountpoint);
 }

@@ -7,8 +7,7 @@
  * is the covered directory, opened before the mount. */
 void hidden_warn(int dir, const char *mountpoint);
 
-/* Leaves the links of core/base/placeholder.h in `dir`, the covered directory. Does nothing if `dir` is -1 or cannot be written.
- * A mount point below a sticky directory such as /tmp gets none, since scripts remove it with rmdir(1). */
+/* Leaves the links of fs/os/placeholders.h in `dir`, the covered directory. Does nothing if `dir` is -1 or cannot be written. */
 void hidden_protect(int dir, const char *mountpoint);
 
 #endif

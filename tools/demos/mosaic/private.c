@@ -1,4 +1,5 @@
 /* See private.h. */
+#include "fs/os/placeholders.h"
 #include "mosaic/private.h"
 
 #include <dirent.h>
@@ -17,7 +18,6 @@
 #include "client/mount/mount.h"
 #include "client/setup/mounts.h"
 #include "base/output.h"
-#include "base/placeholders.h"
 #include "base/system.h"
 #include "client/view/view.h"
 

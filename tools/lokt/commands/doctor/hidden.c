@@ -14,9 +14,9 @@
 #include <unistd.h>
 
 #include "base/output.h"
-#include "base/placeholders.h"
 #include "base/processes.h"
 #include "core/base/mount_advice.h"
+#include "fs/os/placeholders.h"
 #include "probe.h"
 
 /* Locates the directory that the mount hides. */

@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include "base/output.h"
-#include "base/placeholders.h"
 #include "base/str.h"
 #include "base/system.h"
 #include "client/mount/mount.h"
@@ -19,6 +18,7 @@
 #include "client/setup/remount.h"
 #include "client/setup/setup.h"
 #include "client/view/view.h"
+#include "fs/os/placeholders.h"
 #include "own_systemd.h"
 #include "service.h"
 #include "shown_options.h"

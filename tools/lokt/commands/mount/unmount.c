@@ -12,7 +12,6 @@
 
 #include "base/args.h"
 #include "base/output.h"
-#include "base/placeholders.h"
 #include "base/processes.h"
 #include "base/str.h"
 #include "base/system.h"
@@ -31,6 +30,7 @@
 #include "explain/obstacle.h"
 #include "explain/why/reasons.h"
 #include "explain/refusal.h"
+#include "fs/os/placeholders.h"
 #include "at_boot.h"
 #include "launch.h"
 #include "own_unit.h"
