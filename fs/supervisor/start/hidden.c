@@ -2,12 +2,14 @@
 #include "hidden.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
 #include "core/base/mount_advice.h"
+#include "core/base/word.h"
 #include "fs/os/placeholders.h"
 #include "fs/store/state_file.h"
 #include "fs/system/proc/fuser.h"
@@ -64,5 +66,14 @@ void hidden_warn(int dir, const char *mountpoint)
 
 void hidden_protect(int dir, const char *mountpoint)
 {
-	placeholders_make(dir, mountpoint);
+	char word[WORD_QUOTED];
+
+	if (placeholders_make(dir, mountpoint) != EACCES)
+		return;
+	word_quote(word, mountpoint);
+	message(LOG_WARNING,
+		"cannot leave links in %s, since the daemon may not write there; "
+		"while nothing is mounted, a job could create its lock files on the disk; "
+		"to make the links, run as root:\tlokt unmount %s && lokt mount %s",
+		mountpoint, word, word);
 }

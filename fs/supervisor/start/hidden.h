@@ -7,7 +7,8 @@
  * is the covered directory, opened before the mount. */
 void hidden_warn(int dir, const char *mountpoint);
 
-/* Leaves the links of fs/os/placeholders.h in `dir`, the covered directory. Does nothing if `dir` is -1 or cannot be written. */
+/* Leaves the links of fs/os/placeholders.h in `dir`, the covered directory. Warns if they are missing and the daemon lacks the
+ * permission to make them. Does nothing if `dir` is -1. */
 void hidden_protect(int dir, const char *mountpoint);
 
 #endif

@@ -1,6 +1,7 @@
 /* See service.h. */
 #include "service.h"
 
+#include <fcntl.h>
 #include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,11 +13,13 @@
 #include "base/output.h"
 #include "base/spelling.h"
 #include "base/system.h"
+#include "client/setup/mounts.h"
 #include "client/setup/remount.h"
 #include "client/setup/setup.h"
 #include "core/base/mount_advice.h"
 #include "core/base/password.h"
 #include "ctrl_c.h"
+#include "fs/os/placeholders.h"
 #include "launch.h"
 #include "shown_options.h"
 #include "unit_file.h"
@@ -377,6 +380,23 @@ static void journal_repeat(const struct unit_attempt *attempt, struct timespec s
 			sequel_of(attempt), cause);
 }
 
+/* Leaves the links in the mount point. The unit's daemon may write only where root could without its privileges, so it cannot do
+ * that in a folder of a user, or with mode 0555. Returns true if the folder had no links before. */
+static bool point_protect(const char *point)
+{
+	const int dir = mounts_find(point, &(struct mount_line){0})
+		? -1
+		: open(point, O_PATH | O_DIRECTORY | O_CLOEXEC);
+
+	if (dir < 0)
+		return false;
+	const bool bare = faccessat(dir, "locks", F_OK, AT_SYMLINK_NOFOLLOW) != 0;
+
+	placeholders_make(dir, point);
+	close(dir);
+	return bare;
+}
+
 /* Restarts the unit. If the restart is cancelled, or fails with options that this command has set, the unit is stopped. A unit that
  * systemd was already trying to start is left to keep trying. */
 static bool unit_restart(const struct unit_attempt *attempt)
@@ -384,12 +404,15 @@ static bool unit_restart(const struct unit_attempt *attempt)
 	struct timespec since;
 
 	clock_gettime(CLOCK_REALTIME, &since);
+	const bool was_bare = point_protect(attempt->point);
 	const bool started = ctrl_c_systemctl(false, "restart", attempt->unit, true);
 
 	if (!started && !attempt->was_starting &&
 		(attempt->chosen || ctrl_c_level() == INTERRUPT_FINAL)) {
 		ctrl_c_systemctl(false, "stop", attempt->unit, false);
 		empty_state_remove(attempt->point);
+		if (was_bare)
+			placeholders_remove(attempt->point);
 	}
 	if (ctrl_c_level() != INTERRUPT_FINAL)
 		journal_repeat(attempt, since, started);
