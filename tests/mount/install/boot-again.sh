@@ -62,12 +62,14 @@ unit_is disabled
 root 0 'lokt unmount /mnt/lokt; lokt mount /mnt/lokt -o state=/var/lib/lokt/mnt-lokt'
 unit_is enabled
 
-# ---- a second unmount forgets, and a mount without --boot gets none ----
+# ---- a second unmount forgets, as --forget does, and a mount without --boot gets none ----
 for named in /mnt/lokt ''; do
 	root 3 "lokt mount --boot /mnt/lokt; lokt unmount /mnt/lokt; lokt unmount $named"
 	told "no longer makes /mnt/lokt start at boot"
 done
-root 0 'lokt mount /mnt/lokt; lokt unmount /mnt/lokt; ls /mnt/lokt; lokt mount /mnt/lokt'
+root 0 'lokt mount --boot /mnt/lokt; lokt unmount --forget /mnt/lokt'
+told "until you give --boot again"
+root 0 'lokt mount /mnt/lokt; lokt unmount --forget /mnt/lokt; ls /mnt/lokt; lokt mount /mnt/lokt'
 refute "a word about the boot or the links: $(<said)" grep -E 'boot|^run' said
 unit_is disabled
 

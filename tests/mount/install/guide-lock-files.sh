@@ -68,7 +68,7 @@ protects() {
 	refute "the mount still warns" grep 'hides\|cannot' said
 	restart /mnt/lokt/run
 	same "overlaps after the clearing" "" "$overlaps"
-	check "the unmount" "$actor" lokt unmount /mnt/lokt
+	check "the unmount" "$actor" lokt unmount --forget /mnt/lokt
 }
 
 actor=as_user

@@ -103,7 +103,7 @@ team_follow() {
 	enter "lokt guard other -E 75 -c 'exit 2'" 'FAILED 2'
 	works 'lokt lock other 1h'
 	check "a member releases by force" colleague "$member" 'lokt unlock other --force'
-	works 'sudo lokt unmount /mnt/lokt && sudo rmdir /mnt/lokt'
+	works 'sudo lokt unmount --forget /mnt/lokt && sudo rmdir /mnt/lokt'
 	check "root's state is gone" umount -l /var/lib
 	rm /run/bin/lokt{,fs}
 	works "$(tail -n 2 "$installing")"

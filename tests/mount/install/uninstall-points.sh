@@ -20,10 +20,12 @@ stopped() {
 # ---- tools/install --remove, with a stopped mount and a cluster's running host ----
 install -D "$LOKT" prefix/bin/lokt && install -D "$LOKTFS" prefix/sbin/loktfs && install -D /dev/null prefix/share/lokt/installed
 stopped '/mnt/a b'
+same "the mount point that lokt remembers" '+/mnt/a b' "$(</var/lib/lokt-mount-point)"
 mkdir /mnt/host
 check "a host" prefix/sbin/loktfs -o "state=$T/elsewhere,cluster=test,$ETCD_OPTIONS" /mnt/host
 check "the removal" "$lib_tree/tools/install" --remove --prefix "$T/prefix"
 same "what stays in the mount points" "" "$(find /mnt -mindepth 2)"
+same "the saved mount point" -/ "$(</var/lib/lokt-mount-point)"
 rmdir /mnt/host
 
 # ---- the package ----

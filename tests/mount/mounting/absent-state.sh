@@ -71,8 +71,9 @@ rm -r /var/lib/lokt
 starts
 
 # ---- a user's mount point that a reboot has made anew ----
+code 0 unmount --forget $point
 install -d -o "$user" scratch
-at_home 0 sh -ec "lokt mount -o state=$T/scratch/s; lokt lock deploy 9h; lokt unmount; rmdir ~/.local/mnt/lokt"
+at_home 0 sh -ec "lokt mount -o state=$T/scratch/s; lokt lock deploy 9h; lokt unmount --forget; rmdir ~/.local/mnt/lokt"
 mv scratch/s scratch/away
 at_home 1 lokt mount
 told "$T/scratch/s is missing or empty"

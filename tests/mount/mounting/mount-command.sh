@@ -125,6 +125,8 @@ user 1 guard build -- true
 told "sudo systemctl restart loktfs@mnt-lokt"
 user 1 mount
 rm -r /etc/systemd/system/multi-user.target.wants
+user 1 exists kept # the private mount is passed over until root forgets
+code 0 unmount --forget
 user 0 exists kept
 user 0 unmount
 refute "a mount without watches speaks of them" grep watched "$T/said"
@@ -140,6 +142,9 @@ user 1 mount -o cluster=c,etcd=127.0.0.1:1
 user 0 mount
 user 0 exists there
 user 0 unmount
+user 0 mount
+told "at $T/home/other"
+user 0 unmount --forget
 user 0 mount
 told "at $own"
 user 0 unmount

@@ -30,7 +30,7 @@ at_home 0 lokt unmount
 at_home 0 sh -c "mv '${own%/*}' '$T/home/old' && ln -s /run/user/7/lokt-mnt '${own%/*}'"
 at_home 1 lokt mount
 told "remove the link"
-at_home 0 sh -c "$(sed -n 's/.*: lokt mount /lokt mount /p' "$T/said"); lokt guard x -- true && lokt unmount"
+at_home 0 sh -c "$(sed -n 's/.*: lokt mount /lokt mount /p' "$T/said"); lokt guard x -- true && lokt unmount --forget"
 at_home 0 rm "${own%/*}"
 at_home 0 lokt mount
 at_home 0 lokt exists kept
@@ -43,7 +43,7 @@ mkdir -p /run/systemd/system
 ln -s /bin/false "$T/bin/loginctl"
 ln -s /bin/false "$T/bin/systemctl"
 at_home 0 rm -r "$T/home/.local"
-remedy='sudo loginctl enable-linger ada && lokt unmount ~/.local/mnt/lokt && rmdir ~/.local/mnt/lokt ~/.local/mnt; lokt mount --boot'
+remedy='sudo loginctl enable-linger ada && lokt unmount --forget ~/.local/mnt/lokt && rmdir ~/.local/mnt/lokt ~/.local/mnt; lokt mount --boot'
 
 # offers PATTERN: the report of the mount is followed by one message, which matches and ends with the remedy.
 offers() {

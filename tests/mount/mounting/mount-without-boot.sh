@@ -70,7 +70,7 @@ at_home 0 lokt unmount
 install -d -o "$user" /mnt/lokt "$T/home/other"
 silent 'loktfs -o state=$HOME/log ~/other && lokt guard a --overdue-after 1d -- true && lokt doctor && lokt unmount'
 warns 'loktfs /mnt/lokt && lokt guard a --overdue-after 1d -- true && lokt doctor' ": lokt mount --boot /mnt/lokt"
-at_home 0 lokt unmount
+at_home 0 lokt unmount --forget
 
 # ---- root's mount, whose unit may run without being enabled ----
 for page in README.md tools/docs/README.md; do

@@ -18,7 +18,7 @@ leaves() {
 	$1 0 mount "${@:3}"
 	$1 0 lock "$2" 1h
 	$1 0 unmount
-	rmdir /run/own/lokt
+	rm /run/own/lokt/* && rmdir /run/own/lokt
 }
 
 # finds WHO LEASE: a plain mount has the lease, without a warning.
@@ -27,7 +27,7 @@ finds() {
 	refute "$1 is warned: $(<"$T/said")" grep -q 'was served' "$T/said"
 	$1 0 exists "$2"
 	$1 0 unmount
-	rmdir /run/own/lokt
+	rm /run/own/lokt/* && rmdir /run/own/lokt
 }
 
 install -d -o "$(stat -c %u "$T/home")" "$T/home/.local" /run/own

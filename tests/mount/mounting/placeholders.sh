@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: checked
 # While nothing is mounted, dangling links keep programs from creating the mount's files on the disk, also root's programs.
-# lokt unmount removes the links, unless a lock may still be held.
+# lokt unmount keeps the links, unless it forgets the mount point.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/home-lib.sh" || exit 1
 . "$lib_tree/tests/harness/etcd-lib.sh" || exit 1
@@ -34,7 +34,10 @@ code 0 mount
 refute "a warning: $(<said)" grep hide said
 refute "doctor warns" eval "lokt doctor | grep hides"
 
-# ---- they stay while a lock may be held ----
+# ---- they stay after any unmount ----
+code 0 unmount
+protected "after lokt unmount"
+code 0 mount
 code 0 unmount --force
 protected "after --force"
 code 0 mount
@@ -57,10 +60,26 @@ code 3 unmount
 told "the links that protected $point are removed"
 same "what stays after a second unmount without DIR" "" "$(ls -A $point)"
 
-# ---- an ordinary unmount removes them, also a user's ----
+# ---- --forget removes them, unless the unmount is refused, and succeeds where nothing is mounted ----
 code 0 mount
-code 0 unmount
-check "rmdir after lokt unmount" rmdir $point
+exec 9>$point/locks/x
+code 2 unmount --forget
+told "unmount --force --forget $point"
+exec 9>&-
+same "the saved mount point after a refusal" "+$point" "$(</var/lib/lokt-mount-point)"
+code 0 unmount --forget
+same "what stays after --forget" "" "$(ls -A $point)"
+for where in '' $point; do
+	code 0 mount
+	code 0 unmount
+	lokt unmount --forget $where 2>said || fail "--forget $where fails where nothing is mounted"
+	same "its warnings" "" "$(<said)"
+	same "what stays after a later --forget $where" "" "$(ls -A $point)"
+	same "the saved mount point" -/ "$(</var/lib/lokt-mount-point)"
+done
+check "rmdir" rmdir $point
+
+# ---- a user's mount has them too ----
 rm -r /var/lib/lokt
 install -d -o "$user" $point
 at_home 0 lokt mount $point
@@ -75,7 +94,7 @@ for _ in with without; do
 	refute "the mount point stays" test -e $point
 	install -d -o "$user" $point
 	at_home 0 lokt mount $point
-	at_home 0 lokt unmount $point
+	at_home 0 lokt unmount --forget $point
 done
 rmdir $point
 
@@ -83,7 +102,7 @@ rmdir $point
 check "a mount in a temporary folder" loktfs -o "state=$S" "$M"
 check "rmdir after umount" eval 'umount "$M" && rmdir "$M"'
 
-# ---- a cluster's host keeps them, since another host may hold a lock ----
+# ---- a cluster's host keeps them too ----
 etcd_start 1 --unsafe-no-fsync
 code 0 mount $point -o "state=$T/host,cluster=test,$ETCD_OPTIONS"
 code 0 unmount $point

@@ -107,18 +107,16 @@ bool own_systemd_is_usable(void)
 
 #define LINGER "sudo loginctl enable-linger %s && "
 
-/* Returns the shell commands that move the mount at `point` out of the home. The result lasts until str_release(). The `;` makes
- * them mount again even if rmdir fails because of other files. On a cluster's host, only a second `lokt unmount` empties the mount
- * point. They must not be suggested for a shared home, where rmdir would detach the other machines' mounts. */
-static const char *move_text(const char *point)
+/* Returns the shell commands that move the user's mount out of the home. The result lasts until str_release(). The `;` makes
+ * them mount again even if rmdir fails because of other files. They must not be suggested for a shared home, where rmdir would
+ * detach the other machines' mounts. */
+static const char *move_text(void)
 {
 	const char *lokt = remount_words("lokt", false);
 
-	return str("%s unmount ~" SETUP_OWN_POINT " && %srmdir ~" SETUP_OWN_POINT
+	return str("%s unmount --forget ~" SETUP_OWN_POINT " && rmdir ~" SETUP_OWN_POINT
 		   " ~/.local/mnt; %s mount",
-		lokt,
-		str_if(setup_has_cluster(point), "! %s unmount ~" SETUP_OWN_POINT " && ", lokt),
-		lokt);
+		lokt, lokt);
 }
 
 void own_linger_advise(char *out, size_t room, const char *point)
@@ -128,14 +126,13 @@ void own_linger_advise(char *out, size_t room, const char *point)
 
 	word_quote(name, own_user_name());
 	if (own_point_is_in_home(point) && !own_home_is_remote())
-		snprintf(out, room, LINGER "%s --boot", name, move_text(point));
+		snprintf(out, room, LINGER "%s --boot", name, move_text());
 	else
 		snprintf(out, room, LINGER "%s mount --boot %s", name, lokt,
 			word_quote(word, own_point_spell(known, point)));
 }
 
-/* If the mount starts at boot, the advised commands include --boot, because a second `lokt unmount` among them would
- * forget that setting. */
+/* If the mount starts at boot, the advised commands include --boot, because --forget drops that setting. */
 void own_point_advise(char *out, size_t room, const char *point)
 {
 	char instance[INSTANCE_MAX + 1], wanted[PATH_MAX], line[REMOUNT_TEXT];
@@ -147,7 +144,7 @@ void own_point_advise(char *out, size_t room, const char *point)
 	snprintf(wanted, sizeof(wanted), OWN_WANTS "/" OWN_PREFIX "%s.service", setup_home(),
 		instance);
 	if (own_systemd_lingers())
-		snprintf(line, sizeof(line), "%s%s", move_text(point),
+		snprintf(line, sizeof(line), "%s%s", move_text(),
 			lstat(wanted, &st) == 0 ? " --boot" : "");
 	else
 		own_linger_advise(line, sizeof(line), point);

@@ -197,7 +197,7 @@ void setup_note(const char *point)
 	note_write(own_point_is(point, own) ? own : point, IN_USE);
 }
 
-/* After root's `lokt unmount`, a search for any mount accepts leftovers (SETUP_EDITED, SETUP_STATE) only for SETUP_POINT. */
+/* After root's `lokt unmount --forget`, a search for any mount accepts leftovers (SETUP_EDITED, SETUP_STATE) only for SETUP_POINT. */
 enum setup_kind setup_find(struct setup *setup, const char *path)
 {
 	char noted[PATH_MAX];
@@ -285,13 +285,6 @@ static bool options_recall(const char *point, char options[PATH_MAX])
 	return program_call(ARGV("loktfs", "--options", point), options, PATH_MAX, true) == 0;
 }
 
-bool setup_has_cluster(const char *point)
-{
-	char options[PATH_MAX];
-
-	return options_recall(point, options) && strstr(options, ",cluster=");
-}
-
 /* Returns true if a daemon has started with these options since this user's note was written. */
 static bool began_after_note(const char *options)
 {
@@ -325,7 +318,7 @@ static bool was_mounted_by_hand(const char *home, const char *point, char option
 }
 
 /* Returns the folder for which was_mounted_by_hand() is true, or NULL. Unless `even_ended` is true, the user must have
- * mounted it since the last `lokt unmount`. */
+ * mounted it since the last `lokt unmount --forget`. */
 static const char *point_by_hand(bool even_ended)
 {
 	static const char *const points[] = {SETUP_POINT, "/lokt"};

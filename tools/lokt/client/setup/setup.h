@@ -19,7 +19,7 @@ enum setup_kind {
 	SETUP_NONE,
 	SETUP_ENABLED, /* an instance of the systemd unit loktfs@ is enabled or running */
 	SETUP_FSTAB,
-	SETUP_NOTED, /* root has run `lokt mount`, and no `lokt unmount` since */
+	SETUP_NOTED, /* root has run `lokt mount`, and has not forgotten that mount point since */
 	/* The systemd unit loktfs@ has a drop-in file for the mount, but is neither enabled nor running. */
 	SETUP_EDITED,
 	SETUP_STATE, /* only a state directory is left from a mount of the systemd unit loktfs@ */
@@ -43,7 +43,7 @@ enum setup_kind setup_find(struct setup *setup, const char *path);
 
 /* Finds the configuration of the system's mount that this user's commands should use by default, and returns its kind. The
  * leftovers of a former mount (SETUP_EDITED, SETUP_STATE) are ignored if the user is not root and has run `lokt mount` or
- * `lokt unmount`. */
+ * `lokt unmount --forget`. */
 enum setup_kind setup_find_default(struct setup *setup);
 
 /* Returns true if an enabled systemd unit loktfs@ or a line of /etc/fstab starts the mount at `point` at each boot. */
@@ -52,16 +52,13 @@ bool setup_is_at_boot(const char *point);
 /* Returns true if /etc/fstab has a line for the mount at `point`, even one with noauto. */
 bool setup_is_in_fstab(const char *point);
 
-/* Returns true if root has started the mount at `point` with `lokt mount`, and has not unmounted it since. */
+/* Returns true if root has started the mount at `point` with `lokt mount`, and has not forgotten it since. */
 bool setup_is_noted(const char *point);
-
-/* Returns true if the options that were saved for `point` make it a cluster's host. It runs `loktfs --options`. */
-bool setup_has_cluster(const char *point);
 
 /* Saves `point` in a file as this user's mount point, so that the next `lokt mount` uses it again. */
 void setup_note(const char *point);
 
-/* Records that the user has unmounted `point` on purpose, so that it is no longer the saved mount point. Does nothing if
+/* Records that the user has given up `point`, as with `lokt unmount --forget`, so that it is no longer the saved mount point. Does nothing if
  * setup_note() has saved a different mount point, or if `lokt mount` would return to another one that the user has
  * mounted with loktfs. */
 void setup_note_end(const char *point);
@@ -75,7 +72,7 @@ bool setup_lock_stat(const char *options, struct stat *lock);
  * none. */
 bool setup_default_point(char point[PATH_MAX]);
 
-/* Returns /mnt/lokt or /lokt if this user has mounted it with loktfs and ended it with `lokt unmount`, so that a bare
+/* Returns /mnt/lokt or /lokt if this user has mounted it with loktfs and has forgotten it since, so that a bare
  * `lokt mount` would start a new, empty mount in the home. Otherwise it returns NULL. */
 const char *setup_ended_point(void);
 

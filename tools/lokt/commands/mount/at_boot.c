@@ -65,7 +65,6 @@ enum boot_end boot_remove(const char *point)
 	const bool was_at_boot = setup_is_at_boot(point);
 	struct setup setup;
 
-	setup_note_end(point);
 	if (setup_find(&setup, point) == SETUP_FSTAB)
 		puts("Its line in /etc/fstab stays.");
 	if (setup.kind != SETUP_ENABLED || !service_is_possible(point))
@@ -118,20 +117,41 @@ static bool note_remove(const char *point, const char *options)
 	return boot_is_noted(point, options) && note_locate(path, options) && unlink(path) == 0;
 }
 
-void boot_note_update(const char *point, enum boot_end end)
+/* Returns the options of the last mount at `point`, or "". They last until the next call. */
+static const char *options_recall(const char *point)
 {
 	static char options[LAUNCH_OPTIONS];
 
 	program_call_within(
 		ARGV("loktfs", "--options", point), options, sizeof(options), RECALL_MS);
-	if (end != BOOT_OWN_DISABLED && end != BOOT_UNIT_DISABLED) {
-		if (note_remove(point, options))
-			say_result("The next lokt mount no longer makes %s start at boot.", point);
-	} else if (!setup_is_in_fstab(point) && note_write(point, options)) {
+	return options;
+}
+
+static bool is_disabled(enum boot_end end)
+{
+	return end == BOOT_OWN_DISABLED || end == BOOT_UNIT_DISABLED;
+}
+
+#define OFF_FOR_GOOD "It no longer starts at boot, until you give --boot again."
+
+void boot_note_keep(const char *point, enum boot_end end)
+{
+	if (!is_disabled(end))
+		return;
+	if (!setup_is_in_fstab(point) && note_write(point, options_recall(point)))
 		puts("It no longer starts at boot, until lokt mount brings back the same state.");
-	} else {
-		puts("It no longer starts at boot, until you give --boot again.");
-	}
+	else
+		puts(OFF_FOR_GOOD);
+}
+
+void boot_note_forget(const char *point, enum boot_end end)
+{
+	const bool removed = note_remove(point, options_recall(point));
+
+	if (is_disabled(end))
+		puts(OFF_FOR_GOOD);
+	else if (removed)
+		say_result("The next lokt mount no longer makes %s start at boot.", point);
 }
 
 bool boot_note_take(const char *point)

@@ -17,13 +17,13 @@ enum boot_end {
 	BOOT_UNIT_DISABLED, /* it has disabled the system's unit */
 };
 
-/* Keeps the mount from coming back: disables and stops its systemd unit, which ends the daemon, and forgets the saved
- * mount point. A line in /etc/fstab stays. */
+/* Keeps the mount from coming back: disables and stops its systemd unit, which ends the daemon. A line in /etc/fstab stays. */
 enum boot_end boot_remove(const char *point);
 
-/* Call this once `point` is unmounted. If `end` says that a unit was disabled, it leaves a note in the state directory for the next
- * `lokt mount`. Otherwise it removes an earlier note. It prints what that means for the next boot. */
-void boot_note_update(const char *point, enum boot_end end);
+/* Call one of these once `point` is unmounted. If `end` says that a unit was disabled, boot_note_keep() leaves a note in the state
+ * directory for the next `lokt mount`. boot_note_forget() removes such a note. Both print what that means for the next boot. */
+void boot_note_keep(const char *point, enum boot_end end);
+void boot_note_forget(const char *point, enum boot_end end);
 
 /* Returns true if the state directory in `options`, which begin with "state=", has such a note for `point`. */
 bool boot_is_noted(const char *point, const char *options);

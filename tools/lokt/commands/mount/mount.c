@@ -179,7 +179,7 @@ static bool shuts_out(const struct launch *launch)
 	word_quote(word, launch->point);
 	say("cannot mount %s as root: it has the log of uid %u, whose jobs would be shut out; "
 	    "run lokt mount as that user. For a new mount for all users, remove the folder and try again:\t"
-	    "%s unmount %s || true; %srmdir %s",
+	    "%s unmount --forget %s && %srmdir %s",
 		launch->point, lock.st_uid, remount_words("lokt", true), word,
 		getenv("SUDO_UID") ? "sudo " : "", word);
 	return true;

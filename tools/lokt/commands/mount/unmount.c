@@ -40,21 +40,35 @@
 #define FILES_MAX 200
 #define END_MS 30000 /* how long to wait for the daemon to end */
 
-/* Does what a second `lokt unmount DIR` does, for the mount point that the user most likely means. */
-static void default_clear(void)
+/* What the user has asked for. */
+struct unmount_wish {
+	bool force, forget;
+};
+
+/* Returns the user's --forget after a blank, for a suggested command. */
+static const char *forget_text(struct unmount_wish wish)
+{
+	return wish.forget ? " --forget" : "";
+}
+
+/* Forgets the mount point that the user most likely means, while nothing is mounted. */
+static void default_forget(void)
 {
 	char point[PATH_MAX], real[PATH_MAX];
 	const char *ended = setup_ended_point();
+	struct setup setup;
 
 	if (!ended && !setup_default_point(point))
 		return;
 	path_resolve(real, ended ? ended : point);
+	if (geteuid() == 0 || !setup_find_default(&setup)) /* else the mount point is root's */
+		setup_note_end(real);
 	if (placeholders_remove(real))
-		say("the links that protected %s are removed", real);
-	boot_note_update(real, BOOT_UNCHANGED);
+		say_result("the links that protected %s are removed", real);
+	boot_note_forget(real, BOOT_UNCHANGED);
 }
 
-/* Chooses the mount point if none is named. Returns an exit code, after a message unless it is CODE_OK. */
+/* Chooses the mount point if none is named. Returns CODE_OK, CODE_NOT_FOUND, or CODE_ERROR after a message. */
 static int point_choose(char point[PATH_MAX])
 {
 	struct mounts mounts;
@@ -72,8 +86,6 @@ static int point_choose(char point[PATH_MAX])
 	} else if (geteuid() == 0 && setup_find(&setup, NULL) == SETUP_ENABLED) {
 		strcpy(point, setup.point);
 	} else if (!own_unit_find(point)) {
-		say("there is no lokt mount to unmount");
-		default_clear();
 		return CODE_NOT_FOUND;
 	}
 	return CODE_OK;
@@ -244,14 +256,30 @@ static void end_print(const char *point, int left, int watched)
 			watched, watched == 1 ? "" : "s");
 }
 
-/* Returns true if the mount point must stay protected after the unmount, because a lock may then still be held. `status` is NULL
- * if the mount cannot say who holds its locks, as when its daemon was killed. */
-static bool keeps_placeholders(const struct mount_view *status, bool force, enum boot_end end)
+/* Stops the mount and its unit, once nothing speaks against that. Returns an exit code. */
+static int mount_end(struct launch *launch, const struct mount *mount,
+	const struct mount_view *status, pid_t server, bool forget)
 {
-	return force || end == BOOT_UNIT_DISABLED || !status || status->cluster;
+	const int left = locks_print(mount, status, false);
+	const int watched = watches_count(mount, status);
+
+	if (forget)
+		setup_note_end(mount->root);
+	const enum boot_end end = boot_remove(mount->root);
+	const bool ended = daemon_end(launch, status, server);
+
+	if (ended && forget)
+		placeholders_remove(mount->root);
+	if (ended)
+		end_print(launch->point, left, watched);
+	if (ended && forget)
+		boot_note_forget(mount->root, end);
+	else
+		boot_note_keep(mount->root, end);
+	return ended ? CODE_OK : CODE_ERROR;
 }
 
-static int serving_end(struct launch *launch, bool force)
+static int serving_end(struct launch *launch, struct unmount_wish wish)
 {
 	char word[WORD_QUOTED];
 	struct mount mount;
@@ -264,38 +292,29 @@ static int serving_end(struct launch *launch, bool force)
 	const pid_t server = launch->state == POINT_SERVING ? launch_server(launch) : 0;
 	int users = 0;
 
-	if (!force && status)
+	if (!wish.force && status)
 		users = locks_print(&mount, status, true) + files_print(&mount);
-	else if (!force && launch->state == POINT_SERVING)
+	else if (!wish.force && launch->state == POINT_SERVING)
 		users = suspects_print(&mount);
-	if (users > 0) {
-		say("%s is still mounted, because processes are using its locks; to unmount it anyway:\t%s unmount --force %s",
-			mount.root, remount_words("lokt", false), word_quote(word, mount.root));
-	} else {
-		const int left = locks_print(&mount, status, false);
-		const int watched = watches_count(&mount, status);
-		const enum boot_end end = boot_remove(mount.root);
-
-		code = daemon_end(launch, status, server) ? CODE_OK : CODE_ERROR;
-		if (code == CODE_OK && !keeps_placeholders(status, force, end))
-			placeholders_remove(mount.root);
-		if (code == CODE_OK)
-			end_print(launch->point, left, watched);
-		boot_note_update(mount.root, end);
-	}
+	if (users > 0)
+		say("%s is still mounted, because processes are using its locks; to unmount it anyway:\t%s unmount --force%s %s",
+			mount.root, remount_words("lokt", false), forget_text(wish),
+			word_quote(word, mount.root));
+	else
+		code = mount_end(launch, &mount, status, server, wish.forget);
 	view_free(status);
 	return code;
 }
 
 /* Ends a mount that the kernel does not let us read, such as a user's private mount when root asks. We can neither see its
  * jobs nor find its daemon, so --force only detaches it, and its jobs keep running. */
-static int unreadable_end(struct launch *launch, uid_t owner, bool force)
+static int unreadable_end(struct launch *launch, uid_t owner, struct unmount_wish wish)
 {
 	char user[USER_TEXT], who[WORD_QUOTED], lokt[WORD_QUOTED], word[WORD_QUOTED];
 
 	user_spell(user, owner);
-	if (force) {
-		const int code = serving_end(launch, true);
+	if (wish.force) {
+		const int code = serving_end(launch, wish);
 
 		if (code == CODE_OK)
 			say("any job of %s that holds one of its locks keeps running, "
@@ -306,67 +325,82 @@ static int unreadable_end(struct launch *launch, uid_t owner, bool force)
 	word_quote(word, launch->point);
 	remount_sudo_word(lokt, "lokt");
 	if (owner == geteuid())
-		say("cannot see whether the private mount at %s is in use; to unmount it anyway:\tlokt unmount --force %s",
-			launch->point, word);
+		say("cannot see whether the private mount at %s is in use; to unmount it anyway:\tlokt unmount --force%s %s",
+			launch->point, forget_text(wish), word);
 	else
 		say("%s is the private mount of %s, so root cannot see whether jobs use it; "
-		    "have its owner unmount it:\tsudo -u %s %s unmount %s",
-			launch->point, user, word_quote(who, user), lokt, word);
+		    "have its owner unmount it:\tsudo -u %s %s unmount%s %s",
+			launch->point, user, word_quote(who, user), lokt, forget_text(wish), word);
 	return CODE_HELD;
 }
 
-/* Cleans up where nothing is mounted. Returns CODE_OK if it has ended a unit, and otherwise CODE_NOT_FOUND. */
-static int absent_end(const char *point)
+/* Cleans up where nothing is mounted. Ending a unit is an unmount like any other, and otherwise the mount point is forgotten even
+ * without `forget`. Returns CODE_NOT_FOUND in that last case, and else CODE_OK. */
+static int absent_end(const char *point, bool forget)
 {
 	const enum boot_end end = boot_remove(point);
-	const bool cleared = placeholders_remove(point);
-
-	say("no lokt mount is at %s%s%s", point, end == BOOT_STOPPED ? "; its unit is stopped" : "",
+	const bool forgets = forget || end == BOOT_UNCHANGED;
+	const bool cleared = forgets && placeholders_remove(point);
+	const char *text = str("no lokt mount is at %s%s%s", point,
+		end == BOOT_STOPPED ? "; its unit is stopped" : "",
 		cleared ? "; the links that protected the folder are removed" : "");
-	boot_note_update(point, end);
-	return end == BOOT_UNCHANGED ? CODE_NOT_FOUND : CODE_OK;
+
+	if (forget)
+		say_result("%s", text);
+	else
+		say("%s", text);
+	if (forgets) {
+		setup_note_end(point);
+		boot_note_forget(point, end);
+	} else {
+		boot_note_keep(point, end);
+	}
+	return end == BOOT_UNCHANGED && !forget ? CODE_NOT_FOUND : CODE_OK;
 }
 
-static int unmount_run(const char *where, bool force)
+static int unmount_run(const char *where, struct unmount_wish wish)
 {
+	const char *flags = str("%s%s", wish.force ? " --force" : "", forget_text(wish));
 	static struct launch launch;
 	struct mount_line mounted;
 	char word[WORD_QUOTED], real[PATH_MAX];
 
 	launch_look(&launch, where);
 	if (launch.state == POINT_EMPTY)
-		return output_end(absent_end(launch.point));
+		return output_end(absent_end(launch.point, wish.forget));
 	if (geteuid() != 0 && mounts_find(launch.point, &mounted) && mounted.owner != geteuid()) {
 		say("%s is another user's mount; to unmount it for all users:\t%s unmount%s %s",
-			launch.point, remount_words("lokt", true), force ? " --force" : "",
+			launch.point, remount_words("lokt", true), flags,
 			word_quote(word, launch.point));
 		return CODE_NOT_YOURS;
 	}
 	path_resolve(real, where);
 	if (strcmp(real, launch.point) != 0 && where != getenv("LOKT_MOUNT")) {
 		say("%s is no mount point; to unmount the whole mount:\tlokt unmount%s %s", where,
-			force ? " --force" : "", word_quote(word, launch.point));
+			flags, word_quote(word, launch.point));
 		return CODE_USAGE;
 	}
 	if (launch.err == EACCES && mounts_find(launch.point, &mounted))
-		return output_end(unreadable_end(&launch, mounted.owner, force));
-	return output_end(serving_end(&launch, force));
+		return output_end(unreadable_end(&launch, mounted.owner, wish));
+	return output_end(serving_end(&launch, wish));
 }
 
 int unmount_main(int argc, char **argv)
 {
 	const char *where = getenv("LOKT_MOUNT");
 	char point[PATH_MAX];
-	bool force = false;
+	struct unmount_wish wish = {0};
 	const struct flag flags[] = {
-		{FLAG("force", FLAG_ON, &force, NULL,
+		{FLAG("force", FLAG_ON, &wish.force, NULL,
 			 "unmount even if processes hold or wait for locks"),
 			.letter = 'f'},
+		{FLAG("forget", FLAG_ON, &wish.forget, NULL,
+			"also forget DIR and --boot, and empty DIR for rmdir")},
 		{FLAG("mount", FLAG_TEXT, &where, "DIR",
 			"the same as giving DIR without the flag")},
 	};
 	struct args args = {.command = "unmount",
-		.synopsis = "[DIR] [--force]",
+		.synopsis = "[DIR] [--force] [--forget]",
 		EXAMPLE("stop the service that your commands use.", "lokt unmount"),
 		.about =
 			"Stops a lock service, disables it at boot, and lists what is still held. Leases\n"
@@ -381,10 +415,14 @@ int unmount_main(int argc, char **argv)
 		return args_refuse(&args, "it takes one DIR");
 	if (args.noperands == 1)
 		where = args.operands[0];
-	if (!where || !*where) {
-		if ((code = point_choose(point)) != CODE_OK)
-			return code;
-		where = point;
-	}
-	return unmount_run(where, force);
+	if (where && *where)
+		return unmount_run(where, wish);
+	if ((code = point_choose(point)) != CODE_NOT_FOUND)
+		return code == CODE_OK ? unmount_run(point, wish) : code;
+	if (wish.forget)
+		say_result("there is no lokt mount to unmount");
+	else
+		say("there is no lokt mount to unmount");
+	default_forget();
+	return output_end(wish.forget ? CODE_OK : CODE_NOT_FOUND);
 }
