@@ -2,16 +2,17 @@
 # suites: checked long
 # A guard that may wait runs its job once, whichever of its calls to the mount the daemon's stop comes before.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
+. "$lib_tree/tests/harness/named-lib.sh" || exit 1
 need strace pgrep
 strace -o /dev/null true || skip "no ptrace here"
 
-# stops_at CALL PATH NUMBER [rival]: guard pauses at that call for that file. Meanwhile the daemon stops, and later comes back.
-stops_at() {
-	local tracer rival=''
+# interrupted CODE CALL PATH ARGUMENT…: guard pauses after its first such call for that file. Meanwhile $rival lets go, and the daemon
+# stops. It comes back later, and guard exits with this code.
+interrupted() {
+	local tracer code=0
 	rm -f ran trace
-	[ -z "${4-}" ] || hold rival x
-	ASAN_OPTIONS=detect_leaks=0 strace -o trace -P "$2" -e "trace=$1" -e "inject=$1:signal=STOP:when=$3" \
-		"$LOKT" guard x --mount "$M" --timeout 5m -- sh -c 'grep ^SigBlk /proc/self/status >>ran' 2>said &
+	ASAN_OPTIONS=detect_leaks=0 strace -o trace -P "$3" -e "trace=$2" -e "inject=$2:signal=STOP:when=1" \
+		"$LOKT" guard "${@:4}" --mount "$M" --timeout 5m -- sh -c 'grep ^SigBlk /proc/self/status >>ran' 2>said &
 	tracer=$!
 	wait_until 10 grep -qs 'stopped by SIGSTOP' trace || fail "$*: guard does not get there: $(cat trace said)"
 	[ -z "$rival" ] || let_go "$rival"
@@ -19,12 +20,29 @@ stops_at() {
 	kill -CONT "$(pgrep -P $tracer)"
 	wait_until 10 eval 'grep -q "waiting up to a minute" said || lib_dead $tracer'
 	lokt_start
-	wait $tracer || fail "$*: guard exits with $?: $(<said)"
-	same "$*: the runs of the job, with their blocked signals" "$(grep ^SigBlk /proc/self/status)" "$(<ran)"
+	wait $tracer || code=$?
+	same "$*: the exit code, after: $(<said)" "$1" $code
+}
+
+# runs CALL PATH ARGUMENT…: as interrupted, and the job runs once, with no signal blocked by guard.
+runs() {
+	interrupted 0 "$@"
+	same "$*: the runs of the job" "$(grep ^SigBlk /proc/self/status)" "$(<ran)"
 }
 
 lokt_start
-lock=$L/x@timeout=300000ms
-stops_at openat "$lock" 1 rival # after the first attempt has found the lock in use
-stops_at openat "$lock" 1       # after the grant
-stops_at pread64 "$lock" 1      # after guard has read its token
+lock=$L/x@timeout=300000ms summary=$M/status/@mount.json
+hold rival x
+runs openat "$lock" x # the first attempt has found the lock in use
+hold rival x
+runs openat "$L/x@ttl=none,timeout=300000ms" x --no-fork
+rival=''
+runs openat "$lock" x  # it has the grant
+runs pread64 "$lock" x # it has read its token
+runs openat "$summary" x --grace 5m
+
+# A check that the stop has cut short is made again.
+named_pool gpu a b
+runs close "$summary" gpu --take 2
+interrupted 1 close "$summary" gpu --exclusive
+told "cannot keep other jobs out"
