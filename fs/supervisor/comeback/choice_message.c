@@ -10,6 +10,7 @@
 
 #include "core/base/mount_advice.h"
 #include "core/base/word.h"
+#include "fs/log/shortfall.h"
 #include "fs/store/state_file.h"
 #include "fs/system/message.h"
 #include "note_places.h"
@@ -150,18 +151,29 @@ void choice_message_unit_lacks_state(
 		words[0], words[1], why, word_quote(words[2], options->state), words[0], words[1]);
 }
 
-void choice_message_disk_absent(
-	const struct options *options, const struct progress *last, const char *consent)
+#define CONSENT_COMMAND (2 * WORD_QUOTED + 64)
+
+/* Writes and returns the shell command that lets a mount with the directory `state` start without its disk. */
+static const char *consent_command(char out[CONSENT_COMMAND], const char *state)
 {
-	static char words[2][WORD_QUOTED];
+	char word[WORD_QUOTED];
+
+	word_quote(word, state);
+	snprintf(out, CONSENT_COMMAND, "mkdir -p -m 700 %s && touch %s/" SHORTFALL_CONSENT, word,
+		word);
+	return out;
+}
+
+void choice_message_disk_absent(const struct options *options, const struct progress *last)
+{
+	static char consent[CONSENT_COMMAND];
 
 	message(LOG_ERR,
 		"cannot mount at %s: its state is in %s, but nothing is mounted at %.*s, "
 		"so locks that are still leased could be granted again; mount that disk first; "
-		"to start without the earlier locks, run this%s and mount again:\tmkdir -p %s && touch %s",
+		"to start without the earlier locks, run this%s and mount again:\t%s",
 		options->mountpoint, last->state.path, (int)last->disk, last->state.path,
-		geteuid() == 0 ? " as root" : "", word_quote(words[0], options->state),
-		word_quote(words[1], consent));
+		geteuid() == 0 ? " as root" : "", consent_command(consent, options->state));
 }
 
 static void alone_refuse(const struct options *options, const struct former_state *left)
@@ -178,9 +190,10 @@ static void alone_refuse(const struct options *options, const struct former_stat
 			   : ", but the state is gone; if it is on a disk, mount that disk first");
 }
 
-void choice_message_absent(const struct options *options, const struct former_state *left)
+void choice_message_absent(
+	const struct options *options, const struct former_state *left, bool diskless)
 {
-	static char words[3][WORD_QUOTED];
+	static char words[3][WORD_QUOTED], consent[CONSENT_COMMAND];
 	const char *point = word_quote(words[0], options->mountpoint);
 	struct text again = {0};
 
@@ -195,12 +208,13 @@ void choice_message_absent(const struct options *options, const struct former_st
 	message(LOG_ERR,
 		"cannot mount at %s: its state directory %s %s, so locks that are still leased could be granted again; "
 		"if it is on a disk, mount that disk first, and if you have moved it, give its new place as state=. "
-		"To %s, add the other options and flags that you use to this:\tlokt mount %s -o %s",
+		"To %s, add the other options and flags that you use to this:\t%s%slokt mount %s -o %s",
 		point, word_quote(words[1], left->path),
 		left->empty ? "is missing or empty"
 			    : "has another log than the last mount left there",
 		left->empty ? "start without the earlier locks" : "use the log that is there now",
-		point, word_quote(words[2], again.failed ? "state=DIR" : again.data));
+		diskless ? consent_command(consent, left->path) : "", diskless ? " && " : "", point,
+		word_quote(words[2], again.failed ? "state=DIR" : again.data));
 	text_finish(&again);
 }
 

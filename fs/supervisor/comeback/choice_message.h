@@ -36,15 +36,16 @@ void choice_message_loss(const struct options *options, enum loss loss, uint64_t
 /* Warns that no note of the state directory could be written, for the reason in errno. */
 void choice_message_unnoted(const struct options *options);
 
-/* Reports why a mount refuses to start: it would grant the locks of the service that `left` has served. */
-void choice_message_absent(const struct options *options, const struct former_state *left);
+/* Reports why a mount refuses to start: it would grant the locks of the service that `left` has served. If `diskless` is
+ * true, the way out includes the consent that choice_message_disk_absent() asks for. */
+void choice_message_absent(
+	const struct options *options, const struct former_state *left, bool diskless);
 
 /* Refuses a start by the systemd unit, whose options no longer name the directory `found`, which may still have locks. */
 void choice_message_unit_lacks_state(
 	const struct options *options, const struct candidate_dir *found);
 
-/* Refuses a start because the disk in the note `last` is not mounted. `consent` is the path of the file that overrides this. */
-void choice_message_disk_absent(
-	const struct options *options, const struct progress *last, const char *consent);
+/* Refuses a start because the disk in the note `last` is not mounted. */
+void choice_message_disk_absent(const struct options *options, const struct progress *last);
 
 #endif

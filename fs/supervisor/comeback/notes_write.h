@@ -12,9 +12,10 @@
 bool notes_write_state(const struct options *options, int below);
 
 /* Records that the log has reached the line `seen`. The note of a cluster's host has no line. `tokens` is the number that the
- * last note of this directory had above all its tokens, or 0. The note is not synced, and a failure is not reported. */
-void notes_write_progress(
-	const struct options *options, int below, const struct seen *seen, uint64_t tokens);
+ * last note of this directory had above all its tokens, or 0. `disk` is for progress::disk. The note is not synced, and
+ * a failure is not reported. */
+void notes_write_progress(const struct options *options, int below, const struct seen *seen,
+	uint64_t tokens, size_t disk);
 
 /* Saves the mount's options in its state directory. A failure is not reported, and leaves no saved options. */
 void notes_write_options(const struct options *options);

@@ -41,8 +41,9 @@ lease() {
 
 # ---- the disk is absent, and comes back ----
 starts free loktfs -o "state=$state" $point
-lease
-mount --bind disk away && umount disk
+code 0 lock --mount $point db 9h
+mount --bind disk away && umount -l disk # the daemon's stop must not forget the disk
+stop
 refuses "nothing is mounted at $T/disk" loktfs -o "state=$state" $point
 refuses "nothing is mounted at $T/disk" unit "state=$state"
 refuses "nothing is mounted at $T/disk" unit
@@ -89,4 +90,14 @@ told "tokens jump"
 refute "the consent stays" test -e "$state/accept-loss"
 stop
 starts free loktfs -o "state=$state" $point
+stop
+
+# ---- so does that of a plain lokt mount ----
+rm -r "$state" && mount -t tmpfs none disk
+starts free loktfs -o "state=$state" $point
+lease
+umount disk
+refuses "missing or empty" lokt mount $point
+starts free sh -ec "$(sed -n 's/.* to this: //p' said)"
+same "the mode of the new directory" 700 "$(stat -c %a "$state")"
 stop

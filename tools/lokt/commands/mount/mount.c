@@ -158,7 +158,7 @@ static int fstab_start(const struct launch *launch, const struct setup *setup)
 }
 
 /* Starts the enabled system unit with the options that it has. Those name the state directory, so the daemon would start afresh
- * if the directory is absent. The user has not asked for that, so this checks first. */
+ * if the directory is gone from its disk. The user has not asked for that, so this checks first. */
 static int enabled_start(struct launch *launch)
 {
 	if (service_has_chosen_log(launch->point) && launch_recall(launch) != CODE_OK)
