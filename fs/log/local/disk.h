@@ -6,6 +6,7 @@
  *   reserve.<number>             space for the time when the disk is full: see reserve.h
  *   tokens                       a number above every token, for the day when the log is damaged
  *   end                          how far the log had come, to notice that its end is missing
+ *   safe                         the last line that was synced for a client
  *   accept-loss                  a person gives up the synced lines that are missing: see ../shortfall.h
  *   left                         the daemon that runs went on in another directory: this log is older than its state
  *   set-aside.<time>.<name>      what failed its check; never read again, never deleted

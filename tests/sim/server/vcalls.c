@@ -196,13 +196,13 @@ static ssize_t write_at(struct vfile *vfile, uint32_t at, const char *data, size
 {
 	struct dice dice = dice_of(world->seed, world->points, 7);
 	const bool is_log = strncmp(vfile->name, "log.", 4) == 0;
-	/* Linux looks for a fatal signal only between pages, and the line in `end` relies on that. */
-	const bool is_end = strcmp(vfile->name, "end") == 0;
+	/* Linux looks for a fatal signal only between pages, and the lines in `end` and `safe` rely on that. */
+	const bool is_note = strcmp(vfile->name, "end") == 0 || strcmp(vfile->name, "safe") == 0;
 	size_t part = fitting(vfile, at, len);
 	const bool full = world->faults.full || part < len;
 
 	point("before a write");
-	if (point_is_next() && !is_end) {
+	if (point_is_next() && !is_note) {
 		struct dice half = dice; /* what a branch does to ours would stay */
 
 		put(vfile, at, data, fitting(vfile, at, dice_below(&half, (uint32_t)len)));
