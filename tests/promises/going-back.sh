@@ -73,7 +73,7 @@ single() {
 	follow 2 'lokt export'
 	$who 0 rm "$M/run/app.pid"
 	follow 0 'lokt export'
-	same "what is left in the mount point" "" "$(ls -A "$M")"
+	refute "it is still mounted" mounted
 	follow 1 'lokt export'
 	check "a repeat keeps the export" grep -q '"plain"' "$work/lokt.json"
 	programs_install "$old"
@@ -104,7 +104,7 @@ cluster() {
 	for name in a b; do
 		host $name
 		follow 0 'lokt export'
-		same "what is left in the mount point" "" "$(ls -A "$M")"
+		refute "it is still mounted" mounted
 	done
 	programs_install "$old"
 	follow 0 'lokt import'

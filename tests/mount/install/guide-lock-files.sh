@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: once
 # A program that creates its lock's directory does not overlap the holder while the daemon restarts, also through the guide's
-# link. After a plain lokt unmount it does create that directory, and the guide's lines then clear it.
+# link. Once lokt has forgotten the mount point, it does create that directory, and the guide's lines then clear it.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 . "$lib_tree/tests/harness/etcd-lib.sh" || exit 1

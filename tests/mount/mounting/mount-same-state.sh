@@ -35,7 +35,7 @@ cp -r /var/lib/lokt/mnt-copy{,.bak}
 rm /var/lib/lokt/mnt-copy.bak/log.*
 returns
 cp -r /var/lib/lokt/mnt-copy{.bak,.new}
-rmdir $point
+rm $point/* && rmdir $point || fail "cannot remove the mount point"
 returns
 
 # ---- a failed start does not make its directory the latest ----

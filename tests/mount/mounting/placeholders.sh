@@ -37,6 +37,7 @@ refute "doctor warns" eval "lokt doctor | grep hides"
 # ---- they stay after any unmount ----
 code 0 unmount
 protected "after lokt unmount"
+at_home 4 lokt unmount --forget $point
 code 0 mount
 code 0 unmount --force
 protected "after --force"

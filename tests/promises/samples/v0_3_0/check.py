@@ -147,7 +147,7 @@ def comes_back(who: str, point: str, lease_minutes: int) -> None:
     lease = sh_json(f"{who} lokt lock new --json")
     same(f"{point}: lease_ttl=", lease_minutes * MINUTE_MS, lease["ttl_ms"])
     same(f"{point}: the tokens continue without a jump", True, 1 < lease["token"] < LOSS_JUMP)
-    sh(f"{who} lokt unmount")
+    sh(f"{who} lokt unmount --forget")
 
 
 def loss_is_noticed() -> None:

@@ -2,6 +2,7 @@
 #include "base/commands.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <fts.h>
 #include <inttypes.h>
 #include <signal.h>
@@ -334,6 +335,19 @@ static int unreadable_end(struct launch *launch, uid_t owner, struct unmount_wis
 	return CODE_HELD;
 }
 
+/* Returns true, after a message, if the mount point has links that this user may not remove. */
+static bool links_are_foreign(const char *point)
+{
+	char word[WORD_QUOTED];
+
+	if (entry_is_ordinary(AT_FDCWD, str("%s/locks", point)) || access(point, W_OK) == 0 ||
+		errno != EACCES)
+		return false;
+	say("you may not remove the links in %s; to forget that mount point for all users:\t%s unmount --forget %s",
+		point, remount_words("lokt", true), word_quote(word, point));
+	return true;
+}
+
 /* Cleans up where nothing is mounted. Ending a unit is an unmount like any other, and otherwise the mount point is forgotten even
  * without `forget`. Returns CODE_NOT_FOUND in that last case, and else CODE_OK. */
 static int absent_end(const char *point, bool forget)
@@ -366,6 +380,8 @@ static int unmount_run(const char *where, struct unmount_wish wish)
 	char word[WORD_QUOTED], real[PATH_MAX];
 
 	launch_look(&launch, where);
+	if (launch.state == POINT_EMPTY && wish.forget && links_are_foreign(launch.point))
+		return CODE_NOT_YOURS;
 	if (launch.state == POINT_EMPTY)
 		return output_end(absent_end(launch.point, wish.forget));
 	if (geteuid() != 0 && mounts_find(launch.point, &mounted) && mounted.owner != geteuid()) {
