@@ -221,7 +221,7 @@ const struct option_def option_defs[] = {
 	{"ranges", "allow byte-range locks, and refuse shared mappings", FLAG(ranges)},
 	{"session_ttl", "free a host's locks if it is gone for DUR, 1s-1h",
 		TIME(uplink.ttl_ms, "1m"), .cluster_only = true},
-	{"etcd_quota", "etcd's --quota-backend-bytes, if etcd does not tell it",
+	{"etcd_quota", "etcd's --quota-backend-bytes, if etcd does not report it",
 		SIZE(uplink.quota, "2G"), .least = 1 << 20, .cluster_only = true},
 	{"compact", "drop etcd's old revisions, so that it does not fill up",
 		AT(uplink.keeps_history, denial_parse), .value = "BOOL", .preset = "yes"},
