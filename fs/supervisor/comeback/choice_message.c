@@ -208,11 +208,12 @@ void choice_message_absent(
 	message(LOG_ERR,
 		"cannot mount at %s: its state directory %s %s, so locks that are still leased could be granted again; "
 		"if it is on a disk, mount that disk first, and if you have moved it, give its new place as state=. "
-		"To %s, add the other options and flags that you use to this:\t%s%slokt mount %s -o %s",
+		"To %s, add the other options and flags that you use%s to this:\t%s%slokt mount %s -o %s",
 		point, word_quote(words[1], left->path),
 		left->empty ? "is missing or empty"
 			    : "has another log than the last mount left there",
 		left->empty ? "start without the earlier locks" : "use the log that is there now",
+		diskless && geteuid() == 0 ? ", in a shell of root," : "",
 		diskless ? consent_command(consent, left->path) : "", diskless ? " && " : "", point,
 		word_quote(words[2], again.failed ? "state=DIR" : again.data));
 	text_finish(&again);

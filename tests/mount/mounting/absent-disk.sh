@@ -7,7 +7,8 @@
 trap 'umount -l /mnt/m disk away 2>/dev/null' EXIT
 
 point=/mnt/m state=$T/disk/s own=/var/lib/lokt/mnt-m
-mkdir -p $point disk away
+install -d -o "$user" $point # as after the README's install
+mkdir disk away
 mount -t tmpfs none disk
 
 # unit [OPTIONS]: starts loktfs as its systemd unit does.
