@@ -38,6 +38,7 @@ refute "doctor warns" eval "lokt doctor | grep hides"
 code 0 unmount
 protected "after lokt unmount"
 at_home 4 lokt unmount --forget $point
+at_home 4 lokt unmount --forget
 code 0 mount
 code 0 unmount --force
 protected "after --force"

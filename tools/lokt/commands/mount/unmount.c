@@ -52,21 +52,39 @@ static const char *forget_text(struct unmount_wish wish)
 	return wish.forget ? " --forget" : "";
 }
 
-/* Forgets the mount point that the user most likely means, while nothing is mounted. */
-static void default_forget(void)
+/* Returns true, after a message, if the mount point has links that this user may not remove. */
+static bool links_are_foreign(const char *point)
+{
+	char word[WORD_QUOTED];
+
+	if (entry_is_ordinary(AT_FDCWD, str("%s/locks", point)) || access(point, W_OK) == 0 ||
+		errno != EACCES)
+		return false;
+	say("you may not remove the links in %s; to forget that mount point for all users:\t%s unmount --forget %s",
+		point, remount_words("lokt", true), word_quote(word, point));
+	return true;
+}
+
+/* Forgets the mount point that the user most likely means, while nothing is mounted. `forget` is true if the user has asked for
+ * that. Returns an exit code. */
+static int default_forget(bool forget)
 {
 	char point[PATH_MAX], real[PATH_MAX];
 	const char *ended = setup_ended_point();
+	const int code = forget ? CODE_OK : CODE_NOT_FOUND;
 	struct setup setup;
 
 	if (!ended && !setup_default_point(point))
-		return;
+		return code;
 	path_resolve(real, ended ? ended : point);
+	if (forget && links_are_foreign(real))
+		return CODE_NOT_YOURS;
 	if (geteuid() == 0 || !setup_find_default(&setup)) /* else the mount point is root's */
 		setup_note_end(real);
 	if (placeholders_remove(real))
 		say_result("the links that protected %s are removed", real);
 	boot_note_forget(real, BOOT_UNCHANGED);
+	return code;
 }
 
 /* Chooses the mount point if none is named. Returns CODE_OK, CODE_NOT_FOUND, or CODE_ERROR after a message. */
@@ -335,19 +353,6 @@ static int unreadable_end(struct launch *launch, uid_t owner, struct unmount_wis
 	return CODE_HELD;
 }
 
-/* Returns true, after a message, if the mount point has links that this user may not remove. */
-static bool links_are_foreign(const char *point)
-{
-	char word[WORD_QUOTED];
-
-	if (entry_is_ordinary(AT_FDCWD, str("%s/locks", point)) || access(point, W_OK) == 0 ||
-		errno != EACCES)
-		return false;
-	say("you may not remove the links in %s; to forget that mount point for all users:\t%s unmount --forget %s",
-		point, remount_words("lokt", true), word_quote(word, point));
-	return true;
-}
-
 /* Cleans up where nothing is mounted. Ending a unit is an unmount like any other, and otherwise the mount point is forgotten even
  * without `forget`. Returns CODE_NOT_FOUND in that last case, and else CODE_OK. */
 static int absent_end(const char *point, bool forget)
@@ -439,6 +444,5 @@ int unmount_main(int argc, char **argv)
 		say_result("there is no lokt mount to unmount");
 	else
 		say("there is no lokt mount to unmount");
-	default_forget();
-	return output_end(wish.forget ? CODE_OK : CODE_NOT_FOUND);
+	return output_end(default_forget(wish.forget));
 }
