@@ -463,7 +463,7 @@ static void lock_view_fill(void *out, cJSON *json, struct document *document)
 		TEXT(slot_of),
 		TRUTH(deleted),
 		TRUTH(recorded),
-		NUMBER(removed_locks, 1),
+		NUMBER(removed_locks, 0),
 		.unrecorded = cJSON_IsFalse(json_member(json, "recorded")),
 		.free = json_is(json, "state", "free"),
 		.holders = LIST("holders", party),

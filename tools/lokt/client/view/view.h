@@ -194,7 +194,7 @@ struct lock_view {
 	struct cooldown_view *cooldown;
 	struct declaration *declared;
 	struct file_view file;
-	int64_t removed_locks; /* or 1 if the daemon does not say */
+	int64_t removed_locks;
 
 	bool is_pool; /* it has named slots, although the list may be empty */
 	struct slot_view *slots;

@@ -42,8 +42,8 @@ bool courier_close(struct watchdog *watchdog)
 	return true;
 }
 
-/* If the daemon only hangs, the outcome is sent through the hold's descriptor, which courier_close() then closes. With
- * a daemon that lacks AWAITS_IOCTL, the descriptor stays open until the courier exits, because a restarted daemon would
+/* If the daemon only hangs, the outcome is sent through the hold's descriptor, which courier_close() then closes. If
+ * AWAITS_IOCTL fails, as in a sandbox, the descriptor stays open until the courier exits, because a restarted daemon would
  * end the hold without waiting for the outcome. */
 _Noreturn void courier_run(struct watchdog *watchdog, int64_t grace_ms)
 {
