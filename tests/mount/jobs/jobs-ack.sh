@@ -69,7 +69,7 @@ told "silent is in trouble: ended without an exit code 1h ago"
 told "ahead is in trouble: check the clock"
 
 # ---- a mount that refuses every job gives no all-clear ----
-echo $'# HELP\nlokt_log_writable 0' >written/metrics
+sed -i 's/}$/,"log_writable":false}/' written/status.json
 code 2 jobs --trouble
 sed -i 's/"trouble":true/"trouble":false/g' written/jobs.json
 code 3 jobs --trouble
