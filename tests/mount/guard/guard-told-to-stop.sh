@@ -49,7 +49,7 @@ stopped unit
 # The job ends before guard has passed the signal on.
 for flag in --quiet --grace=1m; do
 	name=slow${flag//[^a-z]/}
-	guard "$name" $flag -- sh -c 'trap "exit 0" TERM; echo $$ >"$0.new"; mv "$0.new" "$0.pid"; read -r _ <>"$(mkfifo "$0.fifo"; echo "$0.fifo")"' "$name"
+	guard "$name" $flag -- sh -c 'trap "exit 0" TERM; echo $$ >"$0.new"; mv "$0.new" "$0.pid"; while :; do sleep 0.05; done 2>/dev/null' "$name"
 	warden=$(pgrep -P "${guards[$name]}" -x lokt-warden)
 	kill -STOP "${guards[$name]}"
 	kill -TERM -- "-${guards[$name]}"

@@ -156,7 +156,7 @@ returns hung 137
 # ---- the daemon is restarted: guard follows its token ----
 
 guard plain -- ./wrap ./work plain
-guard timed --ttl 4s -- ./work timed
+guard timed --ttl $((${LOKT_TEST_PATIENCE:-3} + 1))s -- ./work timed # the TTL must outlast the restart
 guard behind -- sh -c './work behind &'
 returns behind 0
 lokt_stop
