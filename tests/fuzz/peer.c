@@ -104,6 +104,12 @@ void peer_hang_up(void)
 	peer.hung_up = true;
 }
 
+/* The client reads the member's metrics over a second connection, which has none of the first one's state. */
+static bool is_for_metrics(const struct transport *transport)
+{
+	return transport->tag >= QUOTA_TAG;
+}
+
 /* The descriptor is always readable, so each run of the client reads. */
 void transport_open(struct transport *transport, const union target *target)
 {
@@ -112,6 +118,8 @@ void transport_open(struct transport *transport, const union target *target)
 	(void)target;
 	transport->fd = eventfd(1, EFD_CLOEXEC);
 	CHECK(epoll_ctl(transport->epoll, EPOLL_CTL_ADD, transport->fd, &event) == 0);
+	if (is_for_metrics(transport))
+		return;
 	peer_reset(cut);
 	frame_add(SETTINGS, 0, 0, NULL, 0);
 }
@@ -125,7 +133,8 @@ void transport_close(struct transport *transport)
 	transport->fd = -1;
 	transport->connected = false;
 	transport->failure.result = ETCD_OK;
-	peer_reset(cut);
+	if (!is_for_metrics(transport))
+		peer_reset(cut);
 }
 
 bool transport_receive(struct transport *transport)
@@ -133,6 +142,11 @@ bool transport_receive(struct transport *transport)
 	const size_t left = peer.wire.len - peer.taken;
 	const size_t len = cut && !peer.raw ? MIN(left, cut) : left;
 
+	if (is_for_metrics(transport)) {
+		text_put(&transport->in,
+			"HTTP/1.0 200 OK\r\n\r\netcd_server_quota_backend_bytes 3.3e+07\n");
+		return true;
+	}
 	if (peer.hung_up)
 		return failure_set(
 			&transport->failure, ETCD_UNAVAILABLE, "it closed the connection");
