@@ -88,11 +88,6 @@ await "and one works" pgrep -u 1000 -x sleep
 
 # ---- an update and a restart keep the job and the waiter ----
 
-# Prints the version of what the node stores: its cluster's rules, or else the format of its log.
-stored_version() {
-	jq -e '.cluster.rules // empty' $N/status.json || jq -s 'map(.format) | max' $N/audit.jsonl
-}
-readable=$(stored_version) || fail "cannot read the version of what the release stores"
 before=$(workers) token=$(jq .holder.token $N/status/worker.json) old=$(supervisor)
 apply "${IMAGE#*:}" "$options" $alone
 update_await
@@ -109,28 +104,24 @@ for pid in $before; do
 	check "both replicas keep their processes" kill -0 "$pid"
 done
 
-# ---- a plain rollback stops the rollout unless the release can read what is stored, and the job does not notice ----
+# ---- a plain rollback stops the rollout, and the job does not notice ----
 
 # Prints the exit code of the old image's update, once it has one.
 update_code() {
 	kubectl -n lokt get pods -l app=loktfs-update -o json | jq -e '.items[].status.initContainerStatuses[] |
 		select(.image == "localhost/lokt:old") | (.state.terminated // .lastState.terminated).exitCode // empty' | grep .
 }
-stored=$(stored_version) || fail "cannot read the version of what is stored"
 check "the rollback" kubectl -n lokt rollout undo daemonset/loktfs-update
 await "the old image's update" update_code
-if [ "$stored" = "$readable" ]; then
-	same "the exit code of that update" 0 "$(update_code)"
-	check "the release serves again" serves "$version"
-else
-	same "the exit code of that update" 1 "$(update_code)"
-	check "the new version stays" serves "${IMAGE#*:}"
-	refute "the rollout ends" kubectl -n lokt rollout status daemonset/loktfs-update --timeout 5s
-	await "the reason" eval 'kubectl -n lokt logs -l app=loktfs-update -c update | grep "not upgraded"'
-fi
+# The node must refuse the release even if that could read what is stored. In this test the release needs shared libraries, and
+# the daemon's pod has had the new image, without them, since it was deleted.
+same "the exit code of that update" 1 "$(update_code)"
+check "the new version stays" serves "${IMAGE#*:}"
+refute "the rollout ends" kubectl -n lokt rollout status daemonset/loktfs-update --timeout 5s
+await "the reason" eval 'kubectl -n lokt logs -l app=loktfs-update -c update | grep "not upgraded"'
 apply "${IMAGE#*:}" "$options" $alone
 update_await
-check "the new version serves at last" serves "${IMAGE#*:}"
+check "the new version still serves" serves "${IMAGE#*:}"
 same "the hold after the rollback" "$token" "$(jq .holder.token $N/status/worker.json)"
 for pid in $before; do
 	check "both replicas keep their processes" kill -0 "$pid"
