@@ -74,7 +74,7 @@ same "what stays after --forget" "" "$(ls -A $point)"
 for where in '' $point; do
 	code 0 mount
 	code 0 unmount
-	lokt unmount --forget $where 2>said || fail "--forget $where fails where nothing is mounted"
+	lokt unmount --forget ${where:+"$where"} 2>said || fail "--forget $where fails where nothing is mounted"
 	same "its warnings" "" "$(<said)"
 	same "what stays after a later --forget $where" "" "$(ls -A $point)"
 	same "the saved mount point" -/ "$(</var/lib/lokt-mount-point)"
