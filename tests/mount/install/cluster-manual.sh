@@ -35,7 +35,7 @@ for home in /srv/one /srv/two; do
 done
 admin "HOME=/srv/one; ${trial[3]}" >/dev/null 2>&1 &
 wait_until 10 inside lokt exists --mount /srv/two/trial deploy || fail "the second host does not see the lock"
-check "the trial ends" admin 'lokt unmount -f /srv/one/trial; lokt unmount -f /srv/two/trial; kill "$(<trial.pid)"'
+check "the trial ends" admin 'lokt unmount -f --forget /srv/one/trial; lokt unmount -f --forget /srv/two/trial; kill "$(<trial.pid)"'
 
 # ---- etcd ----
 follow 'openssl req -x509'
