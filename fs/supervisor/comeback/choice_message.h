@@ -45,7 +45,8 @@ void choice_message_absent(
 void choice_message_unit_lacks_state(
 	const struct options *options, const struct candidate_dir *found);
 
-/* Refuses a start because the disk in the note `last` is not mounted. */
+/* Reports that the daemon does not start, because the disk that had the last mount's state directory is not mounted. `last` is
+ * what that mount has recorded about its directory and disk. */
 void choice_message_disk_absent(const struct options *options, const struct progress *last);
 
 #endif

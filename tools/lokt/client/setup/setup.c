@@ -197,7 +197,8 @@ void setup_note(const char *point)
 	note_write(own_point_is(point, own) ? own : point, IN_USE);
 }
 
-/* After root's `lokt unmount --forget`, a search for any mount accepts leftovers (SETUP_EDITED, SETUP_STATE) only for SETUP_POINT. */
+/* A stopped unit leaves its drop-in and its state directory behind. Once root has run `lokt unmount --forget`, a search without
+ * `path` ignores those leftovers, unless they belong to /mnt/lokt. */
 enum setup_kind setup_find(struct setup *setup, const char *path)
 {
 	char noted[PATH_MAX];
