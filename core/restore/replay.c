@@ -85,6 +85,11 @@ static bool leaves_descriptor(const struct claim *claim, const struct record *en
 static int end_replay(struct engine *engine, const struct record *record)
 {
 	struct claim *claim = replayed_hold(engine, record->token);
+
+	if (claim && record->kind == RECORD_FORCE_BREAK &&
+		(claim->kind == HOLD_LEASE || claim->guard) &&
+		!lulls_replay(engine, claim, record->wall_ms))
+		return ERR_NO_MEMORY;
 	const int err = claim ? jobs_note(engine, record, claim, "") : ERR_CORRUPT;
 
 	if (err != OK)

@@ -109,10 +109,12 @@ static enum use use_of(const struct seeker *seeker, const char *name)
 	const struct claim *claim = link_claim(seeker->link);
 	const struct lock *slot = lock_find(seeker->engine, name);
 
+	if (slot && claim_link(claim, name))
+		return USE_OWN;
+	if (lull_blocks(seeker->engine, name))
+		return USE_BUSY;
 	if (!slot)
 		return USE_IDLE;
-	if (claim_link(claim, name))
-		return USE_OWN;
 	if (slot->holding || (slot->dying && !claim->process.host))
 		return USE_BUSY;
 	const struct claim *rival = rival_of(seeker, slot);

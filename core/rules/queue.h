@@ -22,6 +22,9 @@ void holders_notice(struct engine *engine, const struct claim *claim);
 /* Whether nobody who holds, and nobody who came earlier, stands in the claim's way. */
 bool claim_admissible(const struct engine *engine, const struct claim *claim);
 
+/* The same without the wait after a break, for a hold that was granted before, as by an import. */
+bool claim_fits(const struct engine *engine, const struct claim *claim);
+
 /* Grants or refuses the claim if the moment has come; false while it goes on waiting. */
 bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx);
 

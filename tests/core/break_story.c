@@ -139,6 +139,49 @@ static void the_wait_is_not_in_a_checkpoint(void)
 	world_destroy(w);
 }
 
+static void a_broken_lease_gets_the_whole_second(void)
+{
+	struct world *w = world_create();
+
+	takes(w, "alice", "a+b", "1h");
+	takes(w, "alice", "own", "1h");
+	takes(w, "alice", "short", "10ms");
+	const uint64_t waiter = opens(w, "bob", "a");
+
+	CHECK(got(w, breaks(w, "root", "a", 1), OK));
+	const uint64_t try = opens(w, "carol", "b@try");
+
+	removes(w, "alice", "own");
+	advance(w, 999);
+	CHECK(got(w, opens(w, "carol", "own+short@try"), OK));
+	CHECK(pending(w, waiter) && pending(w, try));
+	advance(w, 1);
+	CHECK(got(w, waiter, OK) && got(w, try, OK));
+	world_destroy(w);
+}
+
+static void a_new_server_waits_for_the_rest_of_the_second(void)
+{
+	struct world *w = world_create();
+
+	opens(w, "alice/g", "a");
+	takes(w, "alice", "b", "1h");
+	opens(w, "alice", "plain");
+	breaks(w, "root", "a", 1);
+	breaks(w, "root", "b", 2);
+	breaks(w, "root", "plain", 3);
+	advance(w, 400);
+	world_survive(w);
+	const uint64_t first = opens(w, "bob", "a@try"), second = opens(w, "bob", "b");
+
+	CHECK(got(w, opens(w, "bob", "plain@try"), OK));
+	advance(w, 599);
+	CHECK(pending(w, first) && pending(w, second));
+	advance(w, 1);
+	CHECK(got(w, first, OK) && got(w, second, OK));
+	world_destroy(w);
+}
+
 static void its_close_ends_the_wait(void)
 {
 	struct world *w = world_create();
@@ -161,6 +204,9 @@ int main(void)
 		{"a broken hold reads as lost until it is closed", a_broken_hold_reads_as_lost},
 		{"a broken guard gets a second to kill", a_broken_guard_gets_a_second_to_kill},
 		{"the wait is not in a checkpoint", the_wait_is_not_in_a_checkpoint},
+		{"a broken lease gets the whole second", a_broken_lease_gets_the_whole_second},
+		{"a new server waits for the rest of the second",
+			a_new_server_waits_for_the_rest_of_the_second},
 		{"its close ends the wait", its_close_ends_the_wait},
 	};
 

@@ -150,7 +150,8 @@ static void restart(struct world *w, struct model *model, uint64_t dice)
 	model_restart(model, same_boot, away_ms);
 }
 
-static void live(uint64_t seed, bool named)
+/* Returns how many records of jobs were evicted. */
+static int live(uint64_t seed, bool named)
 {
 	struct model *model = malloc(sizeof(*model));
 	struct world *w = world_limited(LIMIT_JOBS, MODEL_JOBS_OF_USER, MODEL_JOBS_OF_ALL);
@@ -177,16 +178,22 @@ static void live(uint64_t seed, bool named)
 		}
 	}
 	CHECK(log_has(w, "\"passed\"") && log_has(w, "\"no_run_of\""));
-	CHECK(named ? log_has(w, "\"pools\":\"db+rig\"") : model->evictions > 20);
+	CHECK(!named || log_has(w, "\"pools\":\"db+rig\""));
 	CHECK(log_has(w, "\"outcome\"") && log_has(w, "\"ack\"") && log_has(w, "\"guard\""));
+	const int evictions = model->evictions;
+
 	world_destroy(w);
 	free(model);
+	return evictions;
 }
 
 static void lives(void)
 {
+	int evictions = 0;
+
 	for (uint64_t seed = 100; seed < 100 + LIVES; seed++)
-		live(seed, false);
+		evictions += live(seed, false);
+	CHECK(evictions > 20 * LIVES);
 }
 
 static void named_lives(void)

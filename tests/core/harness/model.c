@@ -1,5 +1,6 @@
 /* See model.h: who gets what. */
 #include "model.h"
+#include "deed.h"
 
 #include <string.h>
 #include <sys/param.h>
@@ -10,7 +11,7 @@ void model_init(struct model *model)
 	for (int i = 0; i < MODEL_FREEZES; i++)
 		model->frozen[i].thaws = NEVER;
 	for (int i = 0; i < MODEL_NAMES; i++)
-		model->cooling[i].ends = NEVER;
+		model->cooling[i].ends = model->lulls[i].until = NEVER;
 }
 
 bool same_user(const char *a, const char *b)
@@ -217,6 +218,27 @@ static bool has_room(const struct model *model, const struct asker *asker, unsig
 	return asker->asked.mode == MODE_SHARED || held + asker->asked.take <= asker->asked.slots;
 }
 
+static int64_t wall_of(const struct model *model)
+{
+	return model->epoch_ms + (int64_t)(model->now + model->slept);
+}
+
+void model_mourn(struct model *model, const struct asker *holder)
+{
+	if (!holder->lease && !is_guard(holder->who))
+		return;
+	if (!holder->lease)
+		model->dying[model->n_dying++] =
+			(struct dying){holder->id, model->now + 1000, ++model->arms, holder->names};
+	for (int i = 0; i < MODEL_NAMES; i++) {
+		if (!(holder->names & 1U << i))
+			continue;
+		if (holder->lease)
+			model->lulls[i] = (struct respite){model->now + 1000, ++model->arms, 0};
+		model->lulls[i].broken_ms = wall_of(model);
+	}
+}
+
 void model_bury(struct model *model, uint64_t id)
 {
 	for (int i = 0; i < model->n_dying; i++)
@@ -230,6 +252,8 @@ unsigned dying_names(const struct model *model)
 
 	for (int i = 0; i < model->n_dying; i++)
 		names |= model->dying[i].names;
+	for (int i = 0; i < MODEL_NAMES; i++)
+		names |= model->lulls[i].until != NEVER ? 1U << i : 0;
 	return names;
 }
 
@@ -414,6 +438,12 @@ void model_restart(struct model *model, bool same_boot, int64_t away_ms)
 	if (!same_boot) {
 		model->epoch_ms += (int64_t)boot;
 		model->now = model->slept = 0;
+	}
+	for (struct respite *lull = model->lulls; lull < model->lulls + MODEL_NAMES; lull++) {
+		const int64_t left_ms = lull->broken_ms + 1000 - wall_of(model);
+
+		*lull = (struct respite){
+			left_ms > 0 ? model->now + (uint64_t)left_ms : NEVER, ++model->arms, 0};
 	}
 	model_fire(model);
 }

@@ -67,6 +67,10 @@ struct model {
 		unsigned names;
 	} dying[MODEL_ASKERS];
 	int n_dying;
+	struct respite {               /* the lull of a name */
+		uint64_t until, armed; /* NEVER: none */
+		int64_t broken_ms; /* of its last break since the restart that a new daemon waits for */
+	} lulls[MODEL_NAMES];
 	struct memory {
 		int name;
 		char who[16], runs[17];
@@ -136,7 +140,7 @@ bool model_overtakes(
 /* Returns true if `held` is a lease with the user and the label of a request for one. */
 bool same_label(const struct asker *held, const struct asker *asker);
 
-/* Returns the names of the dying holds. */
+/* Returns the names of the dying holds and the lulls. */
 unsigned dying_names(const struct model *model);
 
 /* What happened: an answer, a deadline that is set, one who leaves; then everybody gets what he can
@@ -163,6 +167,9 @@ void model_outcome(struct model *model, const struct act *act, uint64_t id);
 
 /* Returns a bit for each name at which the asker is a visitor. */
 unsigned model_no_run_of(struct model *model, const struct asker *asker);
+
+/* Begins the wait that follows the break of a hold or a lease. */
+void model_mourn(struct model *model, const struct asker *holder);
 
 /* Forgets the dying hold of this request, if there is one. */
 void model_bury(struct model *model, uint64_t id);

@@ -251,8 +251,10 @@ static void model_lease(struct model *model, const struct act *act, uint64_t id)
 		}
 	}
 	if (act->kind == ACT_REMOVE && same_user(act->who, "root") && candidates == 1 &&
-		!same_user(act->who, meant->who))
+		!same_user(act->who, meant->who)) {
 		asker = meant;
+		model_mourn(model, asker);
+	}
 	if (!asker) {
 		model_answer(model, id, leases ? ERR_PERMISSION : ERR_ABSENT, 0);
 	} else if (act->kind == ACT_TOUCH) {
@@ -312,14 +314,6 @@ static void model_interrupt(struct model *model, uint64_t id)
 	}
 }
 
-static void holder_break(struct model *model, struct asker *holder)
-{
-	if (!holder->lease && is_guard(holder->who))
-		model->dying[model->n_dying++] =
-			(struct dying){holder->id, model->now + 1000, ++model->arms, holder->names};
-	model_lose(model, holder);
-}
-
 static void model_break(struct model *model, const struct act *act, uint64_t id)
 {
 	const unsigned names = model_names(act->spec);
@@ -335,8 +329,10 @@ static void model_break(struct model *model, const struct act *act, uint64_t id)
 		err = ERR_LOST;
 	else if (strcmp(act->who, "root") != 0 && !same_user(act->who, holder->who))
 		err = ERR_PERMISSION;
-	else
-		holder_break(model, holder);
+	if (err == OK) {
+		model_mourn(model, holder);
+		model_lose(model, holder);
+	}
 	model_answer(model, id, err, 0);
 }
 

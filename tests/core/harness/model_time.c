@@ -1,19 +1,20 @@
 /* See model.h: what time brings. */
 #include "model.h"
 
-/* What fires: somebody's deadline, a thaw, or the end of a cooldown or of a dying hold. */
+/* What fires: somebody's deadline, a thaw, or the end of a cooldown, a lull or a dying hold. */
 struct due {
 	struct asker *asker;
 	struct frozen *frozen;
 	uint64_t late, armed;
-	int rank; /* of equals a thaw comes first, then a cooldown, then a lease */
+	int rank; /* of equals a thaw comes first, then a cooldown, then a lease, then a lull */
 	struct cooling *cooling;
 	struct dying *dying;
+	struct respite *lull;
 };
 
 static bool is_any(struct due due)
 {
-	return due.asker || due.frozen || due.cooling || due.dying;
+	return due.asker || due.frozen || due.cooling || due.dying || due.lull;
 }
 
 static struct due sooner(struct due a, struct due b)
@@ -48,13 +49,21 @@ static struct due due_find(struct model *model)
 
 		if (c->ends <= boot)
 			due = sooner(due,
-				(struct due){NULL, NULL, boot - c->ends, c->armed, 1, c, NULL});
+				(struct due){
+					NULL, NULL, boot - c->ends, c->armed, 1, c, NULL, NULL});
 	}
 	for (struct dying *d = model->dying; d < model->dying + model->n_dying; d++)
 		if (d->until <= model->now)
 			due = sooner(due,
-				(struct due){
-					NULL, NULL, model->now - d->until, d->armed, 3, NULL, d});
+				(struct due){NULL, NULL, model->now - d->until, d->armed, 4, NULL,
+					d, NULL});
+	for (struct respite *l = model->lulls; l < model->lulls + MODEL_NAMES; l++)
+		if (l->until <= model->now)
+			due = sooner(due,
+				(struct due){.late = model->now - l->until,
+					.armed = l->armed,
+					.rank = 3,
+					.lull = l});
 	for (int i = 0; i < model->count; i++) {
 		struct asker *a = &model->askers[i];
 		const uint64_t now = is_leased(a) || ripens(a) ? boot : model->now;
@@ -65,7 +74,7 @@ static struct due due_find(struct model *model)
 					.frozen = NULL,
 					.late = now - a->until,
 					.armed = a->armed,
-					.rank = is_leased(a) || ripens(a) ? 2 : 3});
+					.rank = is_leased(a) || ripens(a) ? 2 : 4});
 	}
 	return due;
 }
@@ -92,6 +101,8 @@ void model_fire(struct model *model)
 			due.frozen->thaws = NEVER;
 		} else if (due.cooling) {
 			model_cool(model, due.cooling->id);
+		} else if (due.lull) {
+			due.lull->until = NEVER;
 		} else if (due.dying) {
 			model_bury(model, due.dying->id);
 		} else if (due.asker->stage == STAGE_HOLDS) {
@@ -117,6 +128,9 @@ static uint64_t next_of(const struct model *model, uint64_t end)
 	for (int i = 0; i < model->n_dying; i++)
 		if (model->dying[i].until < end)
 			end = model->dying[i].until;
+	for (int i = 0; i < MODEL_NAMES; i++)
+		if (model->lulls[i].until < end)
+			end = model->lulls[i].until;
 	for (int i = 0; i < model->count; i++) {
 		const struct asker *a = &model->askers[i];
 		uint64_t until = a->until;

@@ -76,7 +76,7 @@ void obstacles_note(void);
 /* Notes which waiters a new request may supersede. */
 void latest_asked(const struct request *request);
 
-/* Returns true if a wish may have to wait for a guard whose hold was broken within the last second. */
+/* Returns true if a wish may have to wait for a job whose hold or lease was broken within the last second. */
 bool dying_bars(const struct wish *wish);
 
 /* The server rests, so this waiter must have a reason to wait. */

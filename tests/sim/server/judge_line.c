@@ -260,8 +260,9 @@ static void ended(const struct log_entry *entry)
 	hold->ended = true;
 	hold->ended_seq = entry->seq;
 	hold->ended_ns = world->mono_ns;
-	if (strcmp(entry->event, "force-break") == 0 && !hold->lease && process_marks(hold->pid))
+	if (strcmp(entry->event, "force-break") == 0 && (hold->lease || process_marks(hold->pid)))
 		hold->broken_life = world->lives;
+	hold->broken_wall_ms = entry->wall_ms;
 	if (hold->file)
 		hold->file->lost_ns = world->mono_ns;
 }

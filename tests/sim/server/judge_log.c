@@ -239,6 +239,9 @@ void judge_checkpoint(const struct log_entry *entry)
 	if (world->judge.booting) /* on a full disk this may be long after the start */
 		terms_rebase();
 	world->judge.booting = false;
+	for (unsigned i = 0; i < world->judge.n_holds; i++)
+		if (world->judge.holds[i].broken_life == world->lives)
+			world->judge.holds[i].broken_wall_ms = 0;
 	cooldowns_checkpointed(entry);
 	freezes_checkpointed(entry);
 	for (unsigned i = 0; i < entry->holds.count; i++) {

@@ -73,11 +73,13 @@ static bool is_as_asked(const struct hold *hold, const struct wish *wish)
 		(wish->ttl_ms == NONE || wish->ttl_ms == hold->term.ttl_ms);
 }
 
-/* Returns true if a guard's hold on one of these names was broken within `ms`, and may still be open. */
+/* Returns true if a lease or a guard's hold on one of these names was broken within `ms`. Only the server that saw the break
+ * of a hold knows that its close ends the wait. */
 static bool is_dying(const struct hold *hold, const struct wish *wish, uint64_t ms)
 {
 	return hold->broken_life && world->mono_ns <= hold->ended_ns + ms * MS &&
-		(!hold->released || hold->mount_id != world->kernel.mount_id) &&
+		(hold->lease || !hold->released || hold->broken_life != world->lives ||
+			hold->mount_id != world->kernel.mount_id) &&
 		wishes_meet(&hold->wish, wish);
 }
 
@@ -89,15 +91,26 @@ bool dying_bars(const struct wish *wish)
 	return false;
 }
 
-/* A new server does not know of the wait, and a failing log may have the line of the break late. */
+/* Returns true if this server must know of the wait. The next one has it from the date of the line, unless a checkpoint follows. */
+static bool wait_is_known(const struct hold *hold)
+{
+	const int64_t since_ms = world->wall_ns / (int64_t)MS - hold->broken_wall_ms;
+
+	return hold->broken_life == world->lives ||
+		(hold->broken_life + 1 == world->lives && hold->broken_wall_ms && since_ms >= 0 &&
+			since_ms < 900 && !world->judge.power_lost);
+}
+
+/* A failing log may have the line of the break late. */
 static void dying_check(const struct hold *hold)
 {
 	for (unsigned i = 0; i < world->judge.n_holds && !world->judge.failed_ns; i++) {
 		const struct hold *other = &world->judge.holds[i];
+		const bool may_run =
+			other->lease || (other->claimed && !other->released && !other->wish.bind);
 
-		if (other->broken_life == world->lives && other->claimed && !other->released &&
-			wishes_clash(&other->wish, &hold->wish) && !other->wish.bind &&
-			is_dying(other, &hold->wish, 900))
+		if (may_run && is_dying(other, &hold->wish, 900) && wait_is_known(other) &&
+			wishes_clash(&other->wish, &hold->wish))
 			fail("the %s was granted while a guard may still kill its job",
 				hold_shown(hold));
 	}
