@@ -101,6 +101,9 @@ void files_clean(struct host *host)
 	struct journal *journal = &host->journal;
 	const struct recovery *found = &journal->found;
 	const bool lost = found->damaged || found->format < FILES_FORMAT;
+
+	if (journal->shortfall) /* a repaired log may name these contents */
+		return;
 	const unsigned kept = contents_clean(host->contents, journal_directory(journal),
 		node_next(host->engine), lost, node_stays, host);
 

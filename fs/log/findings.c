@@ -51,7 +51,7 @@ static void damage_record(struct journal *journal, struct effects *fx, const str
 			"the machine was not shut down cleanly, as in a power failure: "
 			"the log in %s lacks its last, unsynced lines, and token numbers skip ahead",
 			journal->disk.path);
-	else if (found->missing > 0 || found->another)
+	else if ((found->missing > 0 || found->another) && !journal->shortfall)
 		damage_tell(journal, found);
 	findings_aside(journal, fx);
 	if (found->missing > 0 || found->another) {

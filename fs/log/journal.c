@@ -13,6 +13,7 @@
 #include "fs/store/watermark.h"
 #include "fs/system/clock.h"
 #include "fs/system/message.h"
+#include "shortfall.h"
 
 #define RETRY_NS 250000000     /* between two tries of a log that could not be written */
 #define LOOK_NS 1000000000     /* between two looks whether the log is still in its directory */
@@ -140,7 +141,9 @@ void journal_fail(struct journal *journal, int err)
 	journal->retry_ns = now_ns + RETRY_NS;
 	if (err == journal->write_err && now_ns - journal->told_ns < TELL_NS)
 		return;
-	if (journal->outdated && no_space(err))
+	if (journal->shortfall)
+		shortfall_tell(journal->disk.path);
+	else if (journal->outdated && no_space(err))
 		message(LOG_ERR,
 			"cannot write the log in %s: %s; this version needs a new log file, "
 			"so no locks are granted until you free some space on that disk",
@@ -211,7 +214,7 @@ static int owed_append(struct journal *journal)
 
 void journal_pay(struct journal *journal, bool renew)
 {
-	if (journal->disk.state == DISK_WHOLE && !journal->outdated &&
+	if (journal->disk.state == DISK_WHOLE && !journal->outdated && !journal->shortfall &&
 		no_space(owed_append(journal)) && renew)
 		journal_renew(journal);
 }
@@ -262,7 +265,7 @@ static int owed_write(struct journal *journal)
 
 int journal_mend(struct journal *journal)
 {
-	int err = disk_mend(&journal->disk);
+	int err = journal->shortfall ? EUCLEAN : disk_mend(&journal->disk);
 
 	if (err == 0)
 		err = journal->outdated ? ESTALE : owed_write(journal);
@@ -332,7 +335,7 @@ bool journal_there(struct journal *journal)
 
 int journal_sync(struct journal *journal)
 {
-	const int err = disk_sync(&journal->disk);
+	const int err = journal->shortfall ? EUCLEAN : disk_sync(&journal->disk);
 
 	if (err != 0)
 		journal_fail(journal, err);

@@ -35,6 +35,7 @@ struct journal {
 	uint64_t told_ns;          /* when the first of them was told */
 	bool told;                 /* and not yet that it is over */
 	bool outdated; /* the last file has an older format, so the log needs a new one */
+	bool shortfall; /* the log of this live mount lacks synced lines, so it stays down: see shortfall.h */
 	bool restored; /* the mount has that option; set before host_start() */
 	/* The mount is gone, or the daemon is about to end. A script may empty the state directory as soon as umount(8) has
 	 * returned, so a missing file is no longer brought back. */

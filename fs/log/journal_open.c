@@ -56,8 +56,11 @@ bool journal_open(
 			   &journal->found)) {
 		journal->outdated =
 			journal->disk.count > 0 && journal->found.format < RECORD_FORMAT;
-		/* The log goes on without the lost lines, so the next start must not miss them. */
-		if (note_safe(journal->disk.dir) > journal->chain.head.seq)
+		const bool is_short = note_safe(journal->disk.dir) > journal->chain.head.seq;
+
+		journal->shortfall = is_short && known.head.seq;
+		/* A new mount goes on without the lost lines, so the next start must not miss them. */
+		if (is_short && !journal->shortfall)
 			note_safe_remove(journal->disk.dir);
 		return true;
 	}
@@ -87,6 +90,8 @@ int journal_begin(struct journal *journal, bool again, bool same_boot)
 	uint64_t reached = disk->reached;
 	int err = disk->state == DISK_TORN ? disk->err : ENOENT;
 
+	if (journal->shortfall)
+		return EUCLEAN;
 	journal_pay(journal, false);
 	if (journal->n_owed > 0)
 		return EIO;

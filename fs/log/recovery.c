@@ -204,6 +204,26 @@ static void damage_remember(struct reading *reading, const struct disk *disk)
 	note_end_write(disk->dir, &reading->seen);
 }
 
+/* Returns true if the log lacks lines that were synced for a client, or if that cannot be ruled out. */
+static bool falls_short(int dir)
+{
+	const uint64_t safe = note_safe(dir);
+	struct valid_part valid;
+
+	return safe > 0 && (!recovery_measure(dir, &valid) || valid.seq < safe);
+}
+
+/* Stops believing the last segment after its `good` bytes, and leaves it on the disk for the person who decides about it. */
+static void damage_keep(struct disk *disk, size_t good)
+{
+	if (good > 0) {
+		damage_leave(disk, disk_last(disk)->start + good);
+	} else {
+		disk->count--;
+		disk_last_open(disk);
+	}
+}
+
 /* Replays the last segment and sets aside what does not count; `done` if that leaves anything of it. False
  * after a message. */
 static bool last_replay(struct reading *reading, struct disk *disk, const char *boot, bool *done)
@@ -244,7 +264,11 @@ static bool last_replay(struct reading *reading, struct disk *disk, const char *
 		return true;
 	}
 	if (data && torn(reading, boot, data + good, len - good)) {
-		reading->recovery->torn = true; /* nobody has seen it */
+		reading->recovery->torn = true;                    /* nobody has seen it */
+	} else if (reading->known.seq && falls_short(disk->dir)) { /* see shortfall.h */
+		free(data);
+		damage_keep(disk, good);
+		return true;
 	} else {
 		damage_remember(reading, disk);
 		if (segment_end(&last) > disk->reached)
@@ -348,8 +372,8 @@ static char *newest_load(int dir, size_t *len)
 	return data;
 }
 
-/* See recovery_try(); for a log whose format this program reads. */
-static bool directory_try(int dir, const char *state)
+/* See recovery_try(); for a log whose format this program reads. A line is only rejected if its hash is right. */
+static bool directory_try(int dir, const char *state, uint64_t written)
 {
 	struct engine *engine = NULL;
 	struct recovery recovery = {0};
@@ -364,13 +388,20 @@ static bool directory_try(int dir, const char *state)
 			errno ? strerror(errno) : "there is none");
 	} else if (reading_begin(&reading)) {
 		good = lines_replay(&reading, data, len);
-		ok = good > 0 && !memchr(data + good, '\n', len - good);
-		if (!ok)
+		ok = good > 0 && !memchr(data + good, '\n', len - good) &&
+			chain.head.seq >= written;
+		if (!ok && reading.rejected)
 			message(LOG_ERR, "cannot continue the log in %s at seq %" PRIu64 ": %s",
 				state, chain.head.seq + 1,
 				recovery.no_memory ? "not enough memory"
 						   : "this version cannot read that line; use the "
 						     "one that wrote it, or a later one");
+		else if (!ok)
+			message(LOG_ERR,
+				"the log in %s is damaged or cut off, so a new server would lose locks, leases or freezes; "
+				"check the disk; the running server still has them, unless it has crashed since, "
+				"so save them first: lokt export >locks.json",
+				state);
 	}
 	engine_destroy(engine);
 	free(data);
@@ -392,11 +423,11 @@ static bool format_has_room(int dir, const char *state)
 	return false;
 }
 
-bool recovery_try(const char *state)
+bool recovery_try(const char *state, uint64_t written)
 {
 	int dir = directory_open(state, false);
-	const bool ok = dir >= 0 && format_check(dir, state) && directory_try(dir, state) &&
-		format_has_room(dir, state);
+	const bool ok = dir >= 0 && format_check(dir, state) &&
+		directory_try(dir, state, written) && format_has_room(dir, state);
 
 	file_close(&dir);
 	return ok;

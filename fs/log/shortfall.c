@@ -20,23 +20,42 @@
 
 enum admission { ADMISSION_REFUSED, ADMISSION_FREE, ADMISSION_BY_CONSENT };
 
+/* Returns the path of the consent in `state`, quoted for a shell. */
+static const char *consent_quote(char quoted[WORD_QUOTED], const char *state)
+{
+	char path[PATH_MAX + sizeof(SHORTFALL_CONSENT)];
+
+	snprintf(path, sizeof(path), "%s/" SHORTFALL_CONSENT, state);
+	return word_quote(quoted, path);
+}
+
+void shortfall_tell(const char *state)
+{
+	char quoted[WORD_QUOTED];
+
+	message(LOG_ERR,
+		"the log in %s lacks entries that were synced, so leases, freezes, declarations or files may be lost, "
+		"and this mount grants no more locks; check the disk; if you have a backup, restore it as in loktfs(8); "
+		"to give up the lost entries, unmount, run this%s and mount again: touch %s",
+		state, geteuid() == 0 ? " as root" : "", consent_quote(quoted, state));
+}
+
 static void refusal_tell(const char *state, const struct valid_part *valid, uint64_t safe)
 {
 	const char *fault = "ends", *advice = "if it is a backup, mount with the option restored";
-	char path[PATH_MAX + sizeof(SHORTFALL_CONSENT)], quoted[WORD_QUOTED];
+	char quoted[WORD_QUOTED];
 
 	if (valid->damage_follows) {
 		fault = "is damaged";
 		advice = "if you have a backup, restore it as in loktfs(8)";
 	}
-	snprintf(path, sizeof(path), "%s/" SHORTFALL_CONSENT, state);
 	message(LOG_ERR,
 		"the log in %s %s after entry %" PRIu64 ", but was synced up to entry %" PRIu64
 		", so leases, freezes, declarations or files may be lost; "
 		"nothing was changed, check the disk; %s; "
 		"to give up the lost entries, run this%s and mount again: touch %s",
 		state, fault, valid->seq, safe, advice, geteuid() == 0 ? " as root" : "",
-		word_quote(quoted, path));
+		consent_quote(quoted, state));
 }
 
 /* Decides, after a message if it refuses. Fills in `valid` if the consent is needed. */

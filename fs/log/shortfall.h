@@ -9,7 +9,10 @@
  *
  *   - The option `restored` accepts a log that merely ends early, because a backup of a running mount may copy the note after
  *     the log. It accepts no damaged line, because people leave that option in.
- *   - The file SHORTFALL_CONSENT in the state directory accepts any shortfall. The next start removes it, needed or not. */
+ *   - The file SHORTFALL_CONSENT in the state directory accepts any shortfall. The next start removes it, needed or not.
+ *
+ * A server that finds a shortfall under a live mount cannot refuse to start, because the holders could not even release their
+ * locks. It changes nothing in the log, and grants nothing until the mount ends. */
 #ifndef FS_SHORTFALL_H
 #define FS_SHORTFALL_H
 
@@ -24,5 +27,8 @@ bool shortfall_check(const char *state, bool restored);
 /* The same for the server that will use the log. If it returns true, it has removed SHORTFALL_CONSENT. If that file was needed,
  * it has also noted the loss, so that the tokens jump. */
 bool shortfall_settle(const char *state, bool restored);
+
+/* Tells the operator that the live mount with this state directory has a shortfall, and what to do. */
+void shortfall_tell(const char *state);
 
 #endif

@@ -78,6 +78,7 @@ struct refusal {
 	int error; /* an errno */
 	/* If `error` is EIO: the errno with which writing the log failed; 0 if not known. */
 	int log_error;
+	bool log_damaged; /* as journal::shortfall */
 	/* `lost` is true if the request conflicted with a lock that was lost with the host's session. `lost_by` is then
 	 * the pid of that lock's holder, or 0 if not known. */
 	bool lost;

@@ -142,16 +142,48 @@ for drop in "rm $S/safe" safe_note_drop; do
 	log_refused "$drop" "is damaged after entry"
 done
 
-# ---- A live mount goes on without the lines, and so does the next one ----
+# ---- Under a live mount, an upgrade is refused, and a new server grants nothing ----
+for damage in 'flip "$file" $((between + 30))' 'flip "$file" 30' 'truncate -s "$between" "$file"' 'zero "$between"'; do
+	fresh
+	lokt_start
+	file=$(lib_stored | tail -n 1)
+	exec 8>"$L/running"
+	: >"$M/leases/late@ttl=1h"
+	between=$(line_of late)
+	eval "$damage"
+	before=$(cksum <"$file")
+	"$LOKTFS" --upgrade "$M" >"$T/said" 2>&1 && fail "$damage: the upgrade succeeds"
+	told "is damaged or cut off"
+	told "lokt export"
+	check "$damage: the old server has the lease" state_is late held
+	for _ in 1 2; do
+		lokt_die
+		"$LOKT" --mount "$M" lock late 1h --owner bob >"$T/said" 2>&1 && fail "$damage: the lease is granted twice"
+		told "log is damaged"
+		"$LOKT" --mount "$M" export >"$T/export" 2>"$T/said" && fail "$damage: a part of the state is exported"
+		told "log is damaged"
+		[[ $damage = *' 30' ]] || check "$damage: the hold before the damage" state_is running held
+	done
+	"$LOKT" --mount "$M" doctor >"$T/said"
+	told "accept-loss"
+	exec 8>&-
+	lokt_stop
+	same "$damage: the log is left as it was" "$before" "$(cksum <"$file")"
+	log_give_up "$damage"
+	lokt_start
+	check "$damage: after the way out" "$LOKT" --mount "$M" lock late 1h --owner bob -q
+done
+
+# If only unsynced lines are lost, a new server goes on. An upgrade is still refused, since it would lose a hold.
 fresh
 lokt_start
-for _ in {1..20}; do : >"$L/more"; done
-: >"$M/leases/late@ttl=1h"
-flip "$file" $((between + 30))
+file=$(lib_stored | tail -n 1)
+exec 8>"$L/running"
+truncate -s "$(line_of running)" "$file"
+refute "an upgrade drops a hold" "$LOKTFS" --upgrade "$M" 2>/dev/null
 lokt_die
-check "the damage is told" happened '.event == "corrupt-break"'
-lokt_stop
-lokt_start
+exec 8>&-
+check "a lock after the loss of unsynced lines" "$LOKT" --mount "$M" guard other -- true
 
 # ---- An emptied directory starts anew ----
 fresh

@@ -143,8 +143,15 @@ char *doctor_metrics(const struct doctor *doctor)
 static void writable_check(struct doctor *doctor)
 {
 	char *metrics = doctor_metrics(doctor);
+	const bool down = metrics && strstr(metrics, "\nlokt_log_writable 0");
 
-	if (metrics && strstr(metrics, "\nlokt_log_writable 0"))
+	if (down && mount_is_damaged(&doctor->mount))
+		doctor_add(doctor, LEVEL_FAIL, "log",
+			str("check the disk; if you have a backup, restore it as in loktfs(8); "
+			    "to give up the lost entries, unmount, create the file accept-loss in %s, and mount again",
+				*doctor->state ? doctor->state : "the state directory"),
+			"the log lacks entries that were synced, so no more locks are granted");
+	else if (down)
 		doctor_add(doctor, LEVEL_FAIL, "log",
 			"check the disk of its state directory, and see the system log",
 			"the daemon cannot write its log; no locks are granted until it can");

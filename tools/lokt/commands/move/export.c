@@ -108,6 +108,18 @@ static int text_print(const struct text *text)
 	return CODE_ERROR;
 }
 
+/* Returns false after a message if the mount has lost a part of its state. Call it after reading that state, since the server
+ * may crash meanwhile. */
+static bool state_is_whole(const struct transfer_mount *transfer)
+{
+	if (!mount_is_damaged(&transfer->mount))
+		return true;
+	say("cannot export: the mount's log is damaged, so leases, freezes, declarations or files may be missing; "
+	    "for the way out:\t%s doctor",
+		advice_lokt());
+	return false;
+}
+
 static void holds_warn(const struct transfer_mount *transfer)
 {
 	const struct totals *totals = &transfer->status->totals;
@@ -161,7 +173,8 @@ int export_main(int argc, char **argv)
 			offer("standard output is a terminal; redirect it to a file:\t%s export >FILE",
 				advice_lokt()));
 	if ((code = transfer_mount_open(&transfer, "export", where)) == CODE_OK)
-		code = archive_fill(&transfer, &archive) && archive_seal(&archive, &text)
+		code = archive_fill(&transfer, &archive) && state_is_whole(&transfer) &&
+				archive_seal(&archive, &text)
 			? text_print(&text)
 			: CODE_ERROR;
 	if (code == CODE_OK) {
