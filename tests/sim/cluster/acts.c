@@ -32,7 +32,9 @@ void act_release_with(struct process *process, uint32_t outcome)
 	const struct request *hold = process->hold;
 	struct event *event;
 
-	if (KIND(hold) == EVENT_LEASE_TAKE) {
+	if (hold->orphan) {
+		host_wake(process->host);
+	} else if (KIND(hold) == EVENT_LEASE_TAKE) {
 		act_on_lease(process, EVENT_LEASE_REMOVE)->proposal.event.outcome = outcome;
 	} else if (ON_FILE(hold)) {
 		event = &ask(process, EVENT_UNLOCK, NULL)->proposal.event;
@@ -80,7 +82,8 @@ void act_at_once(const struct request *hold)
 {
 	struct process *process = hold->process;
 
-	if (world.now >= acts_end || process->hold != hold || !process->last->done || !one_in(8))
+	if (world.now >= acts_end || process->hold != hold || hold->orphan ||
+		!process->last->done || !one_in(8))
 		return;
 	act_release(process);
 	request_propose(process->last);
@@ -185,6 +188,9 @@ void act_on(void *what)
 	if (last && !last->done) {
 		if (one_in(30))
 			act_interrupt(process);
+	} else if (process->hold && process->hold->orphan) {
+		if (one_in(4))
+			act_release(process);
 	} else if (process->hold) {
 		holder_act(process);
 	} else if (last && last->answer.err == ERR_INTERRUPTED && !ON_FILE(last) && one_in(2)) {

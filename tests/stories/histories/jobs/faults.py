@@ -49,11 +49,12 @@ FAULTS = {
     "cut-host": Fault("outage", ANY),
     "stop-etcd": Fault("outage", (0.5, 0.8, 1, LONG), everywhere=True, first=0.5),
     "kill-etcd": Fault("outage", ANY, everywhere=True, first=0.05),
+    "bounce": Fault("restart", SHORT),
     "kill-daemon": Fault("host", ANY, alone="daemon"),
     "restart": Fault("host", ANY, alone="daemon", first=0.05),
     "break": Fault("break", alone="break"),
 }
-UNMOUNTING = frozenset(kind for kind, fault in FAULTS.items() if fault.column == "host")
+UNMOUNTING = frozenset(kind for kind, fault in FAULTS.items() if fault.column in ("restart", "host"))
 
 
 def columns(hosts: int) -> dict[str, str]:
@@ -144,6 +145,11 @@ class Faults:
             raise RuntimeError(f"{host} does not end after SIGTERM")
         yield
         self.site.all[host].start()
+
+    @contextlib.contextmanager
+    def bounce(self, host: str) -> Iterator[None]:
+        with self.timed(), self.restart(host):
+            yield
 
     @contextlib.contextmanager
     def pause_hosts(self, _: str) -> Iterator[None]:

@@ -113,7 +113,7 @@ class Lane:
         if self.recipe.drawn and self.met and self.random.random() < REDRAWS:
             self.finish()
             self.begin()
-        safe = self.score.answer(self.recipe, kind) in (Answer.YES, Answer.LATE)
+        safe = self.score.answer(self.recipe, kind) is Answer.YES
         fresh = self.excused in (Loss.NONE, self.score.may_lose(self.recipe, kind))
         stays = safe and fresh and self.job and self.job.works() and host in (None, self.job.contender.host) and \
             (self.score.columns[kind] == "stall" or self.random.random() < STAYS)
@@ -158,7 +158,7 @@ class Lane:
     def judge(self, kind: str, *others: str) -> None:
         """Called when the fault is over. Any others came with it, and have its column."""
         contest, answer, cell = self.contest, self.score.answer(self.recipe, kind), self.score.cell(self.recipe, kind)
-        if answer in (Answer.SECOND, Answer.LATE) and self.job:
+        if answer is Answer.SECOND and self.job:
             self.await_end(self.job)
         elif self.job:
             self.linger(self.job)
@@ -177,7 +177,7 @@ class Lane:
             self.replace()
 
     def came_early(self) -> bool:
-        """Returns true if an overlap began in the second after a break. An older release or a new server does not wait so long."""
+        """Returns true if an overlap began in the second after a break. An older release, or a new server after a checkpoint, may not wait."""
         calm = all(self.site.calm_since(self.struck, host) > time.monotonic() - self.struck - 0.01 for host in self.site.mounts)
         return calm and not self.site.began_old and 0 <= self.contest.overlapped - self.struck < 0.9
 

@@ -82,9 +82,10 @@ class Score:
             self.violate(f"hosts were starved {self.starved} times; the machine is too busy, or a safe fault ends sessions")
 
     def lacks_overlap(self, recipe: Recipe, kind: str) -> bool:
-        """Returns true if the table says `no` or `local`, and the referee has yet to show it. A slow load need not."""
+        """Returns true if the table says `no` or `local`, and the referee has yet to show it. A slow load need not, nor a
+        restart that is too short for a soft lock to go stale."""
         return self.answer(recipe, kind) in (Answer.NO, Answer.LOCAL) and not self.overlaps[self.cell(recipe, kind)] and \
-            not FAULTS[kind].slow
+            not FAULTS[kind].slow and not (kind == "bounce" and recipe.must_commit)
 
     def gaps(self, kind: str) -> list[str]:
         """Returns what is not proved yet about this kind of fault."""

@@ -20,8 +20,7 @@ class Answer(enum.Enum):
     """From the strongest promise to the weakest."""
 
     YES = "yes"  # the jobs do not overlap, and the next one gets the lock in the end
-    SECOND = "1 s"  # as LATE, but the next job waits for the old one's death for up to a second
-    LATE = "late"
+    SECOND = "1 s"  # the old job is killed, and the next one waits for that for up to a second
     LOCAL = "local"
     NO = "no"
     STALE = "stale"
