@@ -221,6 +221,7 @@ int disk_append(struct disk *disk, const char *data, size_t len)
 		return err;
 	err = disk_last(disk)->length ? file_write_at(disk->fd, data, len, disk_last(disk)->size)
 				      : file_write(disk->fd, data, len);
+	disk->reserve.refused |= no_space(err);
 	if (err == 0) {
 		disk_last(disk)->size += len;
 		disk->end += len;

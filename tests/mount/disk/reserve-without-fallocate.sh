@@ -25,9 +25,9 @@ fill() {
 	truncate -s "-${1-0}K" "$S/ballast"
 	sync -f "$S"
 }
-# denials COUNT: asks for a lock so many times, and prints how many requests failed.
+# denials COUNT [NAME]: asks for a lock so many times, and prints how many requests failed.
 denials() {
-	perl -e 'print scalar grep { !(open(F, "<", $ARGV[1]) && close F) } 1 .. $ARGV[0]' "$1" "$L/job"
+	perl -e 'print scalar grep { !(open(F, "<", $ARGV[1]) && close F) } 1 .. $ARGV[0]' "$1" "$L/${2:-job}"
 }
 # survives NAME: the log passes through both reserve files and then reuses its history.
 survives() {
@@ -58,6 +58,22 @@ for sizes in 100:40 600:400; do
 	umount "$S"
 	lokt_forget
 done
+
+# The file's last block has room for the line that says "writable again", but not for a grant with a long name.
+ext2_mount
+lokt_start
+for _ in {1..200}; do
+	: <"$L/job"
+	wait_until 5 state_is job free || fail "the lock stays held"
+	left=$((4096 - $(stat -c %s "$(lib_stored | tail -n 1)") % 4096))
+	((left < 440 || left > 490)) || break
+done
+fill
+dd if=/dev/zero of="$S/ballast" bs=4K oflag=append,sync conv=notrunc 2>/dev/null # large writes leave some blocks
+within "denials if a short line still fits" 0 1 "$(denials 20 "$(printf 'n%.0s' {1..128})")"
+lokt_stop
+umount "$S"
+lokt_forget
 
 ext2_mount
 survives "NFS 3"
