@@ -162,6 +162,8 @@ static int local_change(
 	const char *target = proposal->data.data;
 	int err = 0;
 
+	if (host->journal.shortfall) /* the next number may be that of a file whose line is lost */
+		return EIO;
 	if (event.record == RECORD_CREATE)
 		request->number = node_next(host->engine);
 	if ((event.record == RECORD_CREATE || event.record == RECORD_LINK) && !disk_has_room(host))

@@ -349,6 +349,8 @@ bool journal_sync_behind(struct journal *journal)
 
 void journal_note_end(struct journal *journal)
 {
+	if (journal->shortfall) /* the next start must see how far the log had come */
+		return;
 	if (!journal->ending || faccessat(journal->disk.dir, NOTE_END, F_OK, 0) == 0)
 		note_end_write(journal->disk.dir, &journal->chain.head);
 }

@@ -59,6 +59,7 @@ bool journal_open(
 		const bool is_short = note_safe(journal->disk.dir) > journal->chain.head.seq;
 
 		journal->shortfall = is_short && known.head.seq;
+		journal->found.damaged |= is_short;
 		/* A new mount goes on without the lost lines, so the next start must not miss them. */
 		if (is_short && !journal->shortfall)
 			note_safe_remove(journal->disk.dir);

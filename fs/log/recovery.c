@@ -10,6 +10,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "core/base/word.h"
 #include "fs/log/local/runway.h"
 #include "fs/store/directory.h"
 #include "fs/store/format.h"
@@ -204,18 +205,19 @@ static void damage_remember(struct reading *reading, const struct disk *disk)
 	note_end_write(disk->dir, &reading->seen);
 }
 
-/* Returns true if the log lacks lines that were synced for a client, or if that cannot be ruled out. */
+/* Returns true if the log lacks lines that were synced for a client. */
 static bool falls_short(int dir)
 {
 	const uint64_t safe = note_safe(dir);
 	struct valid_part valid;
 
-	return safe > 0 && (!recovery_measure(dir, &valid) || valid.seq < safe);
+	return safe > 0 && recovery_measure(dir, &valid) && valid.seq < safe;
 }
 
 /* Stops believing the last segment after its `good` bytes, and leaves it on the disk for the person who decides about it. */
 static void damage_keep(struct disk *disk, size_t good)
 {
+	disk->err = EUCLEAN;
 	if (good > 0) {
 		damage_leave(disk, disk_last(disk)->start + good);
 	} else {
@@ -372,8 +374,8 @@ static char *newest_load(int dir, size_t *len)
 	return data;
 }
 
-/* See recovery_try(); for a log whose format this program reads. A line is only rejected if its hash is right. */
-static bool directory_try(int dir, const char *state, uint64_t written)
+/* See recovery_try(); for a log whose format this program reads. */
+static bool directory_try(int dir, const char *state, const char *mountpoint, uint64_t written)
 {
 	struct engine *engine = NULL;
 	struct recovery recovery = {0};
@@ -390,7 +392,8 @@ static bool directory_try(int dir, const char *state, uint64_t written)
 		good = lines_replay(&reading, data, len);
 		ok = good > 0 && !memchr(data + good, '\n', len - good) &&
 			chain.head.seq >= written;
-		if (!ok && reading.rejected)
+		if (!ok &&
+			reading.rejected) /* that line has the right hash, so it is not damaged */
 			message(LOG_ERR, "cannot continue the log in %s at seq %" PRIu64 ": %s",
 				state, chain.head.seq + 1,
 				recovery.no_memory ? "not enough memory"
@@ -400,8 +403,8 @@ static bool directory_try(int dir, const char *state, uint64_t written)
 			message(LOG_ERR,
 				"the log in %s is damaged or cut off, so a new server would lose locks, leases or freezes; "
 				"check the disk; the running server still has them, unless it has crashed since, "
-				"so save them first: lokt export >locks.json",
-				state);
+				"so save them first, and then follow \"A damaged log\" in loktfs(8): lokt export --mount %s >locks.json",
+				state, word_quote((char[WORD_QUOTED]){}, mountpoint));
 	}
 	engine_destroy(engine);
 	free(data);
@@ -423,11 +426,11 @@ static bool format_has_room(int dir, const char *state)
 	return false;
 }
 
-bool recovery_try(const char *state, uint64_t written)
+bool recovery_try(const char *state, const char *mountpoint, uint64_t written)
 {
 	int dir = directory_open(state, false);
 	const bool ok = dir >= 0 && format_check(dir, state) &&
-		directory_try(dir, state, written) && format_has_room(dir, state);
+		directory_try(dir, state, mountpoint, written) && format_has_room(dir, state);
 
 	file_close(&dir);
 	return ok;

@@ -73,7 +73,7 @@ void recovery_text(const struct recovery *recovery, char text[DETAIL_MAX + 1]);
 
 /* Whether this program could go on from the log in that directory, which another daemon is writing:
  * changes nothing in the log. `written` is the `seq` of a line that this daemon has written. False after a message. */
-bool recovery_try(const char *state, uint64_t written);
+bool recovery_try(const char *state, const char *mountpoint, uint64_t written);
 
 /* Counts the holds, leases and freezes that a start on the log in `dir` would keep now, and writes a `token` above all
  * that it has granted. Changes nothing. Returns 0, EBADMSG

@@ -12,7 +12,7 @@
  *   - The file SHORTFALL_CONSENT in the state directory accepts any shortfall. The next start removes it, needed or not.
  *
  * A server that finds a shortfall under a live mount cannot refuse to start, because the holders could not even release their
- * locks. It changes nothing in the log, and grants nothing until the mount ends. */
+ * locks. It leaves the damage where it is, and grants nothing until the mount ends. */
 #ifndef FS_SHORTFALL_H
 #define FS_SHORTFALL_H
 

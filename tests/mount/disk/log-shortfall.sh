@@ -149,6 +149,7 @@ for damage in 'flip "$file" $((between + 30))' 'flip "$file" 30' 'truncate -s "$
 	file=$(lib_stored | tail -n 1)
 	exec 8>"$L/running"
 	: >"$M/leases/late@ttl=1h"
+	echo kept >"$M/files/late" && sync "$M/files/late"
 	between=$(line_of late)
 	eval "$damage"
 	before=$(cksum <"$file")
@@ -162,6 +163,10 @@ for damage in 'flip "$file" $((between + 30))' 'flip "$file" 30' 'truncate -s "$
 		told "log is damaged"
 		"$LOKT" --mount "$M" export >"$T/export" 2>"$T/said" && fail "$damage: a part of the state is exported"
 		told "log is damaged"
+		refute "$damage: a new link" ln -s x "$M/files/link" 2>/dev/null
+		"$LOKT" --mount "$M" status >"$T/said" 2>&1
+		told "this status is incomplete"
+		refute "$damage: the log counts as intact" "$LOKT" --mount "$M" audit verify 2>/dev/null
 		[[ $damage = *' 30' ]] || check "$damage: the hold before the damage" state_is running held
 	done
 	"$LOKT" --mount "$M" doctor >"$T/said"
@@ -172,7 +177,22 @@ for damage in 'flip "$file" $((between + 30))' 'flip "$file" 30' 'truncate -s "$
 	log_give_up "$damage"
 	lokt_start
 	check "$damage: after the way out" "$LOKT" --mount "$M" lock late 1h --owner bob -q
+	check "$damage: the lost file is set aside" grep -qx kept "$S"/contents/set-aside.*
 done
+
+# The export that a refused upgrade advises saves everything.
+fresh
+lokt_start
+file=$(lib_stored | tail -n 1)
+: >"$M/leases/late@ttl=1h"
+flip "$file" $(($(line_of late) + 30))
+"$LOKTFS" --upgrade "$M" 2>"$T/said"
+check "the advice" env PATH="$LOKT_BUILD:$PATH" sh -c "$(sed -n 's/.* in loktfs(8): //p' "$T/said")"
+lokt_stop
+mv "$S" "$T/damaged"
+lokt_start
+check "the import" "$LOKT" --mount "$M" import locks.json
+check "the imported lease" state_is late held
 
 # If only unsynced lines are lost, a new server goes on. An upgrade is still refused, since it would lose a hold.
 fresh

@@ -62,11 +62,11 @@ done
 # The file's last block has room for the line that says "writable again", but not for a grant with a long name.
 ext2_mount
 lokt_start
-for _ in {1..200}; do
-	: <"$L/job"
-	wait_until 5 state_is job free || fail "the lock stays held"
+for ((tries = 1, left = 0; left < 440 || left > 490; tries++)); do
+	((tries < 2000)) || fail "the log never ends at the right place"
+	: <"$L/$(printf "%0$((tries % 7 + 1))d" 0)"
+	wait_until 5 eval '[ "$(jq .totals.holders "$M/status.json")" = 0 ]' || fail "the lock stays held"
 	left=$((4096 - $(stat -c %s "$(lib_stored | tail -n 1)") % 4096))
-	((left < 440 || left > 490)) || break
 done
 fill
 dd if=/dev/zero of="$S/ballast" bs=4K oflag=append,sync conv=notrunc 2>/dev/null # large writes leave some blocks

@@ -310,6 +310,8 @@ int verify_log(const struct mount *mount, const char *file, bool json)
 		verify_wrong(&verify, "it ends before seq %" PRIu64 ", which status.json has%s",
 			verify.tail,
 			verify.cluster ? "; check whether this host's disk is full" : "");
+	else if (verify.whole && !file && mount_is_damaged(mount))
+		verify_wrong(&verify, "it lacks entries that were synced; see lokt doctor");
 	verify.whole = verify.whole && *verify.wrong;
 	verify_print(&verify);
 	return *verify.wrong ? CODE_ERROR : CODE_OK;

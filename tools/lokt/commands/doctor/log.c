@@ -143,15 +143,8 @@ char *doctor_metrics(const struct doctor *doctor)
 static void writable_check(struct doctor *doctor)
 {
 	char *metrics = doctor_metrics(doctor);
-	const bool down = metrics && strstr(metrics, "\nlokt_log_writable 0");
 
-	if (down && mount_is_damaged(&doctor->mount))
-		doctor_add(doctor, LEVEL_FAIL, "log",
-			str("check the disk; if you have a backup, restore it as in loktfs(8); "
-			    "to give up the lost entries, unmount, create the file accept-loss in %s, and mount again",
-				*doctor->state ? doctor->state : "the state directory"),
-			"the log lacks entries that were synced, so no more locks are granted");
-	else if (down)
+	if (metrics && strstr(metrics, "\nlokt_log_writable 0"))
 		doctor_add(doctor, LEVEL_FAIL, "log",
 			"check the disk of its state directory, and see the system log",
 			"the daemon cannot write its log; no locks are granted until it can");
@@ -175,15 +168,39 @@ static void copy_check(struct doctor *doctor, const struct cluster_view *cluster
 			error);
 }
 
+static char *summary_slurp(const void *data)
+{
+	return mount_summary(data);
+}
+
+/* Returns true after a finding if the log lacks synced lines. */
+static bool damage_check(struct doctor *doctor)
+{
+	char *text = timed_call(summary_slurp, &doctor->mount);
+	struct mount_view *summary = text ? status_parse(text) : nullptr;
+	const bool damaged = summary && summary->damaged;
+
+	view_free(summary);
+	free(text);
+	if (!damaged)
+		return false;
+	doctor_add(doctor, LEVEL_FAIL, "log",
+		str("check the disk; if you have a backup, restore it as in loktfs(8); "
+		    "to give up the lost entries, unmount, create the file accept-loss in %s, and mount again",
+			*doctor->state ? doctor->state : "the state directory"),
+		"the log lacks entries that were synced, so no more locks are granted");
+	return true;
+}
+
 void log_check(struct doctor *doctor)
 {
-	char *both = doctor->status ? timed_call(head_read, &doctor->mount) : NULL, *line;
+	if (!doctor->status || damage_check(doctor))
+		return;
+	char *both = timed_call(head_read, &doctor->mount), *line;
 	struct mount_view *status = NULL;
 	struct event *event = NULL;
-	const bool cluster = doctor->status && doctor->status->cluster;
+	const bool cluster = doctor->status->cluster;
 
-	if (!doctor->status)
-		return;
 	line = both ? strchr(both, '\n') : NULL;
 	if (line) {
 		*line++ = '\0';
