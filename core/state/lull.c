@@ -109,6 +109,14 @@ void lull_end(struct engine *engine, struct lull *lull)
 	free(lull);
 }
 
+void lulls_end_next(struct engine *engine)
+{
+	const uint64_t due_ns = timers_next(&engine->lull_ends);
+
+	for (struct timer *timer; (timer = timers_due(&engine->lull_ends, due_ns));)
+		lull_end(engine, container_of(timer, struct lull, timer));
+}
+
 bool lull_blocks(const struct engine *engine, const char *name)
 {
 	const struct lull *lull = lull_find(engine, name);

@@ -2,7 +2,7 @@
  *
  * A hold of `lokt guard` has a descriptor, whose close ends the wait early; see claim_dying_begin(). A lull is the wait
  * without one. It follows each break of a lease, because nobody knows who works under a lease. A new server also has one for
- * each break that its log shows in the last second.
+ * each break of the last second, unless a checkpoint has come since.
  *
  * A lull is in no checkpoint. So in a cluster it changes no decision, and the next holder's host delays its answer instead;
  * see host_grant_due_ns(). */
@@ -35,6 +35,9 @@ void lulls_recover(struct engine *engine);
 
 /* Ends a lull, and has the queues looked at that it has held up. */
 void lull_end(struct engine *engine, struct lull *lull);
+
+/* Ends the lulls with the nearest deadline. They end together, or a try at a pool would fail while its slot still has one. */
+void lulls_end_next(struct engine *engine);
 
 /* Returns true if a name has a lull that keeps its waiters in the queue. */
 bool lull_blocks(const struct engine *engine, const char *name);

@@ -112,11 +112,14 @@ static void an_admin_breaks_it(void)
 	takes(w, "alice", "build", "10m");
 	opens(w, "bob", "build");
 	removes(w, "ops", "build");
+	advance(w, 1000);
 	closes(w, "bob", "build");
 	takes(w, "alice", "build@owner=ci", "10m");
 	removes(w, "root", "build@owner=ci");
+	advance(w, 1000);
 	takes(w, "alice", "build@owner=ci", "10m");
 	removes(w, "root", "build");
+	advance(w, 1000);
 	takes(w, "root", "build@owner=ci", "10m");
 	removes(w, "root", "build"); /* his own, by another label */
 	removes(w, "root", "build@owner=ci");
@@ -126,24 +129,24 @@ static void an_admin_breaks_it(void)
 		"[     0] bob > acquire build\n"
 		"[     0] ops > remove build\n"
 		"[     0] build: alice's token 1 broken by uid 1015\n"
-		"[     0] build: granted to bob, token 2\n"
-		"[     0] bob > close build\n"
-		"[     0] build: released by bob after 0\n"
-		"[     0] alice > take build@owner=ci 10m\n"
-		"[     0] build: leased to ci, token 3\n"
-		"[     0] root > remove build@owner=ci\n"
-		"[     0] build: ci's token 3 broken by uid 0\n"
-		"[     0] alice > take build@owner=ci 10m\n"
-		"[     0] build: leased to ci, token 4\n"
-		"[     0] root > remove build\n"
-		"[     0] build: ci's token 4 broken by uid 0\n"
-		"[     0] root > take build@owner=ci 10m\n"
-		"[     0] build: leased to ci, token 5\n"
-		"[     0] root > remove build\n"
-		"[     0] build: denied to root, permission\n"
-		"[     0] root < ERR_PERMISSION\n"
-		"[     0] root > remove build@owner=ci\n"
-		"[     0] build: released by ci after 0\n");
+		"[  1000] build: granted to bob, token 2\n"
+		"[  1000] bob > close build\n"
+		"[  1000] build: released by bob after 0\n"
+		"[  1000] alice > take build@owner=ci 10m\n"
+		"[  1000] build: leased to ci, token 3\n"
+		"[  1000] root > remove build@owner=ci\n"
+		"[  1000] build: ci's token 3 broken by uid 0\n"
+		"[  2000] alice > take build@owner=ci 10m\n"
+		"[  2000] build: leased to ci, token 4\n"
+		"[  2000] root > remove build\n"
+		"[  2000] build: ci's token 4 broken by uid 0\n"
+		"[  3000] root > take build@owner=ci 10m\n"
+		"[  3000] build: leased to ci, token 5\n"
+		"[  3000] root > remove build\n"
+		"[  3000] build: denied to root, permission\n"
+		"[  3000] root < ERR_PERMISSION\n"
+		"[  3000] root > remove build@owner=ci\n"
+		"[  3000] build: released by ci after 0\n");
 	CHECK_EQUAL(engine_counters(w->engine)->broken, 3);
 	world_destroy(w);
 }
@@ -158,6 +161,7 @@ static void it_is_broken_by_token(void)
 	breaks(w, "bob", "build", 1);
 	breaks(w, "alice", "build", 2);
 	breaks(w, "alice", "build", 1);
+	advance(w, 1000);
 	touches(w, "alice", "build", NULL);
 	closes(w, "bob", "build");
 	CHECK_EQUAL(engine_totals(w->engine).names, 0);
@@ -174,11 +178,11 @@ static void it_is_broken_by_token(void)
 		"[     0] alice < ERR_LOST\n"
 		"[     0] alice > break build token 1\n"
 		"[     0] build: alice's token 1 broken by uid 1001\n"
-		"[     0] build: granted to bob, token 2\n"
-		"[     0] alice > touch build\n"
-		"[     0] alice < ERR_ABSENT\n"
-		"[     0] bob > close build\n"
-		"[     0] build: released by bob after 0\n");
+		"[  1000] build: granted to bob, token 2\n"
+		"[  1000] alice > touch build\n"
+		"[  1000] alice < ERR_ABSENT\n"
+		"[  1000] bob > close build\n"
+		"[  1000] build: released by bob after 0\n");
 	world_destroy(w);
 }
 

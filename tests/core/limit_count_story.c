@@ -120,8 +120,10 @@ static void a_lease_and_its_end(struct world *w)
 	removes(w, "alice", "b");
 	takes(w, "alice", "b", "1m");
 	removes(w, "root", "b");
+	advance(w, 1000);
 	takes(w, "alice", "b", "1m");
 	breaks(w, "alice", "b", w->requests[w->n_requests - 1].token);
+	advance(w, 1000);
 	takes(w, "alice", "b", "1m");
 	closes(w, "alice", "b");
 	takes(w, "alice", "b", "1m");

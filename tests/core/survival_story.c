@@ -297,7 +297,8 @@ static void what_is_known_of_a_hold(void)
 }
 
 /* A life during which the server dies now and then, at the end of a step; `often`: of a hundred. No
- * two things happen at the same time: which of two deadlines comes first is nobody's promise. */
+ * two things happen at the same time: which of two deadlines comes first is nobody's promise. Nor does it die in the second
+ * after a break, whose rest a new server knows only to the millisecond; break_story.c has that. */
 static struct world *live(uint64_t seed, uint64_t often)
 {
 	struct world *w = world_create();
@@ -311,7 +312,7 @@ static struct world *live(uint64_t seed, uint64_t often)
 		w->now.boot_ns++;
 		life_do(w, &act);
 		if (check_random(&life.seed) % 100 < often &&
-			engine_deadline(w->engine) > w->now.mono_ns)
+			engine_deadline(w->engine) > w->now.mono_ns && !engine_has_dying(w->engine))
 			world_survive(w);
 		if (i % 250 == 0)
 			world_checkpoint(w);

@@ -94,6 +94,13 @@ static void wait_expire(struct model *model, struct asker *asker)
 		model_give_up(model, asker);
 }
 
+static void lulls_end(struct model *model, uint64_t until)
+{
+	for (int i = 0; i < MODEL_NAMES; i++)
+		if (model->lulls[i].until == until)
+			model->lulls[i].until = NEVER;
+}
+
 void model_fire(struct model *model)
 {
 	for (struct due due; is_any(due = due_find(model));) {
@@ -102,7 +109,7 @@ void model_fire(struct model *model)
 		} else if (due.cooling) {
 			model_cool(model, due.cooling->id);
 		} else if (due.lull) {
-			due.lull->until = NEVER;
+			lulls_end(model, due.lull->until);
 		} else if (due.dying) {
 			model_bury(model, due.dying->id);
 		} else if (due.asker->stage == STAGE_HOLDS) {

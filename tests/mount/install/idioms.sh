@@ -107,6 +107,10 @@ launch() {
 # mount_clear: ends all holds, cooldowns and freezes, and removes the lock files.
 mount_clear() {
 	local lock
+	# The leases expire, because the next script would wait a second after a break.
+	for lock in $(jq -r '.locks[] | .name as $name | .holders[] | select(.kind == "lease") | "\($name)@owner=\(.owner)"' "$M/status.json"); do
+		echo 1ms 2>/dev/null >>"$M/leases/$lock"
+	done
 	for lock in "$L"/*; do
 		[ "$lock" = "$L/*" ] || "$LOKT" unlock --force "${lock##*/}" >/dev/null 2>&1
 	done

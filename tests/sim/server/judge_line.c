@@ -260,9 +260,11 @@ static void ended(const struct log_entry *entry)
 	hold->ended = true;
 	hold->ended_seq = entry->seq;
 	hold->ended_ns = world->mono_ns;
+	hold->broken_life = 0; /* a power failure may have undone an earlier break */
 	if (strcmp(entry->event, "force-break") == 0 && (hold->lease || process_marks(hold->pid)))
 		hold->broken_life = world->lives;
 	hold->broken_wall_ms = entry->wall_ms;
+	hold->broken_boot = world->boots;
 	if (hold->file)
 		hold->file->lost_ns = world->mono_ns;
 }

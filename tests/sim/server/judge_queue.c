@@ -96,9 +96,11 @@ static bool wait_is_known(const struct hold *hold)
 {
 	const int64_t since_ms = world->wall_ns / (int64_t)MS - hold->broken_wall_ms;
 
+	if (hold->broken_boot != world->boots)
+		return false;
 	return hold->broken_life == world->lives ||
 		(hold->broken_life + 1 == world->lives && hold->broken_wall_ms && since_ms >= 0 &&
-			since_ms < 900 && !world->judge.power_lost);
+			since_ms < 900);
 }
 
 /* A failing log may have the line of the break late. */
