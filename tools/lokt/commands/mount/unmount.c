@@ -82,7 +82,7 @@ static int default_forget(bool forget)
 	if (geteuid() == 0 || !setup_find_default(&setup)) /* else the mount point is root's */
 		setup_note_end(real);
 	if (placeholders_remove(real))
-		say_result("the links that protected %s are removed", real);
+		(forget ? say_result : say)("the links that protected %s are removed", real);
 	boot_note_forget(real, BOOT_UNCHANGED);
 	return code;
 }
