@@ -41,7 +41,7 @@ function table_start(start,    align, columns, longest, least, widest, c, i, siz
 	}
 	for (c = 1; c <= columns; c++) {
 		size = c == widest || longest[c] > 48 ? "x" : "w(" (least[c] + 0) "n)"
-		size = substr(align[c], 1, 1) size (c < columns ? 2 : "")
+		size = substr(align[c], 1, 1) size (c == columns ? "" : columns > 8 ? 1 : 2) # the gap to the next column
 		head = head size "b "
 		body = body " " size
 	}

@@ -80,7 +80,7 @@ bool tickets_run(struct cluster *cluster);
 void tickets_catch_up(struct cluster *cluster);
 
 /* Call this after a restart of the server. Ends the session's claims that no local process holds or waits for any more.
- * Leases granted up to batch number `inherited` are kept, since the previous server may have reported them to a
+ * Leases and cooldowns granted up to batch number `inherited` are kept, since the previous server may have reported them to a
  * process. */
 void tickets_reconcile(struct cluster *cluster, uint64_t inherited);
 

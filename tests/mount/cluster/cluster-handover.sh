@@ -2,6 +2,7 @@
 # suites: checked
 # A host whose daemon stops in order and is back in time continues its session, and keeps its holds as orphans.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
+flights shared
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
 
@@ -48,7 +49,8 @@ freed broken
 # guard kills its job, and that is a failure.
 ends watched
 freed watched
-check "the killed job is in trouble" eval '"$LOKT" jobs --trouble | grep -q watched'
+catch_up a
+same "the killed job's run" '"failed"' "$(jq '.jobs[] | select(.name == "watched") | .last.result' "$M/jobs.json")"
 
 # A crash of the server and a further restart change nothing, also for the holds of the mount in between.
 job later

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # suites: upgrade
 # Each protection keeps a rival out through each event that can happen to the daemon, on one host and on a cluster.
-# A new protection needs a row: its name in `rows`, and the three functions ROW_begin, ROW_kept and ROW_end.
+# A new protection needs a row: its name in `rows`, and a function ROW_STEP for each step in which it does something.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
+flights shared
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
 LOKTFS=$NEW/loktfs # for lokt mount
 . "$lib_tree/tests/harness/home-lib.sh" || exit 1
@@ -11,8 +12,7 @@ LOKTFS=$NEW/loktfs # for lokt mount
 . "$lib_tree/tests/harness/named-lib.sh" || exit 1
 trap 'lib_jobs_end; umount -l /mnt/* 2>/dev/null' EXIT
 
-# The breaks begin last and are checked first, so that the event and the rival fall into their second.
-rows=(links descriptor guard lease freeze declaration cooldown slot flock broken_lease broken_guard)
+rows=(descriptor guard lease freeze declaration cooldown slot flock broken_guard broken_lease links)
 events=(server_crash supervisor_crash upgrade restart remount)
 
 # ---- the rows ----
@@ -65,15 +65,12 @@ freeze_kept() { kept_out frozen; }
 freeze_end() { code 0 unfreeze frozen && gets_in frozen; }
 
 declaration_begin() { code 0 declare pool --slots 2 --everyone; }
-declaration_kept() { refute "a pool of another size" sh -c ": <'$theirs/locks/pool@slots=3'" 2>/dev/null; }
+declaration_kept() { rival 1 guard pool --slots 3 -- true && told "declared with 2 slots"; }
 declaration_end() { rm "$M/declared/pool@slots=2" && rival 0 guard pool --slots 3 -- true; }
 
 cooldown_begin() { code 0 guard hourly --every 1h -- true; }
-cooldown_kept() {
-	LOKT_MOUNT=$theirs "$LOKT" guard hourly --every 1h --try -- touch ran 2>/dev/null
-	refute "a second run within the hour" test -e ran
-}
-cooldown_end() { code 0 unlock hourly --force && rival 0 guard hourly --every 1h --try -- touch ran && rm ran; }
+cooldown_kept() { rival 2 guard hourly --every 1h --try -- true; }
+cooldown_end() { code 0 unlock hourly --force && rival 0 guard hourly --every 1h --try -- true; }
 
 slot_begin() { named_pool gpu 0 && job slot "$L/gpu"; }
 slot_kept() { kept_out gpu && kept_out gpu.0; }
@@ -83,40 +80,45 @@ flock_begin() {
 	(flock -F "$M/run/file" ./work flock &)
 	works flock
 }
-flock_kept() { refute "a second flock" flock -n "$theirs/run/file" true; }
+flock_kept() { LOKT=flock code 9 -n -E 9 "$theirs/run/file" true; }
 flock_end() { job_end flock && check "the next flock" flock -w 20 "$theirs/run/file" true; }
 
-# next_start NAME: starts a rival's job that prints when it begins.
+# next_start NAME: starts a rival, whose job prints when it begins.
 next_start() {
+	date +%s%3N >"$1.asked"
 	LOKT_MOUNT=$theirs "$LOKT" guard "$1" --try -- date +%s%3N >"$1.next" 2>&1 &
 	guards[$1.next]=$!
 }
 
-# follows_break NAME: that job has run, but not within the second after the break.
+# follows_break NAME: that job has run, but not within the second after the break. On a busy machine the event may use up
+# that second, so tests/core/break_story.c has the exact times.
 follows_break() {
 	local broken
 	wait "${guards[$1.next]}" || fail "the next job on $1 is refused: $(<"$1.next")"
-	broken=$(M=$theirs events ".event == \"force-break\" and .name == \"$1\"" | jq -rs last.ts)
-	(($(<"$1.next") - $(date -d "$broken" +%s%3N) >= 900)) ||
-		fail "the next job on $1 starts within a second of the break: $(M=$theirs events true | tail -n 12)"
+	broken=$(date +%s%3N -d "$(M=$theirs events ".event == \"force-break\" and .name == \"$1\"" | jq -rs last.ts)") ||
+		fail "the log lacks the break of $1"
+	echo "the rival on $1 asked $(($(<"$1.asked") - broken)) ms after the break"
+	(($(<"$1.next") - broken >= 900)) || fail "the next job on $1 starts within a second of the break"
 }
 
-# This guard does not kill its job, so it never ends the wait by a close. Both rivals start before either is awaited.
-broken_guard_begin() { code 0 unlock deaf --force; }
-broken_guard_kept() { next_start deaf && next_start under && follows_break deaf; }
+# This guard does not kill its job, so it never ends the wait by a close.
+broken_guard_begin() { guard deaf --on-lost warn -- ./work deaf; }
+broken_guard_just_before() { code 0 unlock deaf --force; }
+broken_guard_just_after() { next_start deaf; }
+broken_guard_kept() { follows_break deaf; }
 broken_guard_end() { job_end deaf 2>/dev/null || true; }
 
-broken_lease_begin() { guard deaf --on-lost warn -- ./work deaf && code 0 lock under 1h --owner ada && code 0 unlock under --force; }
+broken_lease_begin() { code 0 lock under 1h --owner ada && guard under --under-lease --owner ada -- ./work under; }
+broken_lease_just_before() { code 0 unlock under --force; }
+broken_lease_just_after() { next_start under; }
 broken_lease_kept() { follows_break under; }
-broken_lease_end() { :; }
+broken_lease_end() { ends under; }
 
 # links_protect: nothing is mounted, and programs cannot lock on the bare disk.
 links_protect() {
 	refute "a renewal without a mount" sh -c "echo db 1h >'$M/renew'" 2>/dev/null
 	refute "a lock file without a mount" mkdir -p "$M/run/x" 2>/dev/null
 }
-links_begin() { :; }
-links_kept() { :; }
 links_end() { lokt_stop && links_protect; }
 
 # ---- the columns ----
@@ -148,6 +150,16 @@ remount() {
 
 # ---- the table ----
 
+# steps STEP…: each row takes these steps.
+steps() {
+	local step row
+	for step; do
+		for row in "${rows[@]}"; do
+			[ "$(type -t "${row}_$step")" != function ] || "${row}_$step" || fail "${row}_$step fails"
+		done
+	done
+}
+
 etcd_start 1 --unsafe-no-fsync
 for site in single cluster; do
 	for event in "${events[@]}"; do
@@ -165,16 +177,11 @@ for site in single cluster; do
 		[ "$event" != upgrade ] || LOKTFS=$OLD/loktfs
 		mkdir "$M" && lokt_start "$options"
 
-		for row in "${rows[@]}"; do
-			"${row}_begin" || fail "$row cannot begin"
-		done
+		steps begin just_before
 		$event
+		steps just_after
 		lokt_started
-		for step in kept end; do
-			for ((i = ${#rows[@]} - 1; i >= 0; i--)); do
-				"${rows[i]}_$step" || fail "${rows[i]}_$step fails"
-			done
-		done
+		steps kept end
 		[ $site = single ] || { at "rival-$event" && lokt_stop; }
 	done
 done

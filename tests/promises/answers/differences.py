@@ -21,6 +21,8 @@ IN_TEXTS = re.compile(r"[0-9a-f]{8,}|\d+\.\d+\.\d+")
 # A difference names no time of day, since corrected.txt could not list it.
 A_TIME = re.compile(r'"\d{4}-\d\d-\d\dT[\d:.]+Z"')
 
+IN_CLUSTER = " (in a cluster)"
+
 
 def shown(value: Any) -> str:
     return IN_TEXTS.sub("*", json.dumps(value)) if isinstance(value, str) else json.dumps(value)
@@ -43,13 +45,14 @@ def differences(path: str, old: Any, new: Any) -> Iterator[str]:
 
 
 def corrected(kind: str) -> Iterator[tuple[str, str]]:
-    """Yields each line of the list with each difference that is indented below it. A single host has no member `cluster`."""
+    """Yields each line of the list with each difference that is indented below it. A single host has no member `cluster`,
+    and no difference that ends with IN_CLUSTER."""
     line = ""
     for text in Path(__file__).with_name("corrected.txt").read_text().splitlines():
         if not text.startswith("\t"):
             line = text
-        elif kind == "cluster" or ".cluster." not in text:
-            yield line, text.strip()
+        elif kind == "cluster" or not (".cluster." in text or text.endswith(IN_CLUSTER)):
+            yield line, text.strip().removesuffix(IN_CLUSTER)
 
 
 def report(title: str, pairs: list[tuple[str, str]]) -> None:

@@ -23,6 +23,7 @@ static void holds_outlive_an_orderly_restart(void)
 	holder(0, "d@ttl=20s");
 	acts_handover = true;
 	restart();
+	expect(kept->orphan);
 	act_release(closed->process);
 	holder(1, "b");
 	restart();
@@ -35,6 +36,18 @@ static void holds_outlive_an_orderly_restart(void)
 		is_relied_on(on_file));
 	act_release(kept->process);
 	succeeds(next->process->last);
+
+	/* A waiter gets a cooldown while its daemon is down, and could not withdraw. Its job has not run. */
+	const struct request *rival = holder(1, "f");
+
+	waiter(0, "f@every=1h");
+	net.hosts[0].cut = world.now + SECOND;
+	hosts[0].leaves = true;
+	SERVER(&hosts[0], cluster_leave(hosts[0].cluster));
+	SERVER(&hosts[0], cluster_quit(hosts[0].cluster));
+	act_release(rival->process);
+	restart();
+	holder(2, "f@every=1h,timeout=1s");
 
 	/* After a longer stop the holds end with the session. */
 	holder(0, "e");

@@ -40,12 +40,14 @@ class HoldsCheck(Check):
                     self.gone(claim, write, f"a write gave {write.result}")
 
     def lost(self, hold: Claim, call: Call) -> None:
-        if call.ended <= hold.steady_until(hold.begun):
+        """A daemon that stops tells its holders of a loss, since it cannot know whether the next one resumes the session."""
+        if call.ended <= hold.steady_until(hold.begun) and not hold.host.down.meet(call.begun, call.ended):
             super().lost(hold, call)
 
     def revivals(self) -> None:
         for hold in self.granted:
-            told = [call.ended for call in hold.looks + hold.renewals if call.state == "lost" or call.result == "ESTALE"]
+            told = [call.ended for call in hold.looks + hold.renewals
+                    if (call.state == "lost" or call.result == "ESTALE") and not hold.host.down.meet(call.begun, call.ended)]
             self.judged["sessions"] += bool(told) and hold.ttl is None and not hold.bound
             if told and not hold.lease and hold.surely_until() > min(told):
                 raise Violation("a lost hold came back", hold)

@@ -7,6 +7,7 @@ from collections import Counter, defaultdict
 from typing import Any, Iterable
 
 from check import Violation
+from history import NEVER
 
 from .records import HostsHistory
 
@@ -93,7 +94,8 @@ class Logs:
                     raise Violation("a grant is not in the log", claim)
 
     def check_grants(self, history: HostsHistory) -> None:
-        """A host commits a close no later than the next open. So the log ends a hold before that open's grant."""
+        """A host commits a close no later than the next open. So the log ends a hold before that open's grant. It has to search
+        for the close of an orphan, so that may come later."""
         sessions: dict[tuple[int, int], list[Any]] = defaultdict(list)
         for claim in history.opens:
             if claim.token is not None:
@@ -109,5 +111,6 @@ class Logs:
             for claim in claims:
                 at = bisect.bisect(claims, history.perhaps_until(claim), key=lambda each: int(each.begun))
                 for later in claims[at:at + 1]:
-                    if not 0 < self.ends.get(claim.token, 0) < self.grants[later.token]["seq"]:
+                    orphan = claim.host.down.meet(claim.begun, later.ended)
+                    if not 0 < self.ends.get(claim.token, 0) < (NEVER if orphan else self.grants[later.token]["seq"]):
                         raise Violation("a release was lost: its host has committed a later open", claim, later)

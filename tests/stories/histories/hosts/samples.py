@@ -83,6 +83,8 @@ SAMPLES = [
     ("a grant is not in the log", CLOSED + "log h1 +1 -1"),
     ("a grant is not in the log", WRITES + "log h1 +1 -1"),
     ("a release was lost", CLOSED + "log h1 +1 +2 -1"),
+    ("", CLOSED + "14 9 down h1; 15 9 up h1; log h1 +1 +2 -1"),
+    ("a release was lost", CLOSED + "14 9 down h1; 15 9 up h1; log h1 +1 +2"),
     ("", INHERITED + "log h1 +1 +2 -1"),
 ]
 

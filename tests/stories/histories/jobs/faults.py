@@ -49,12 +49,12 @@ FAULTS = {
     "cut-host": Fault("outage", ANY),
     "stop-etcd": Fault("outage", (0.5, 0.8, 1, LONG), everywhere=True, first=0.5),
     "kill-etcd": Fault("outage", ANY, everywhere=True, first=0.05),
-    "bounce": Fault("restart", SHORT),
+    "bounce": Fault("stop", SHORT),
     "kill-daemon": Fault("host", ANY, alone="daemon"),
     "restart": Fault("host", ANY, alone="daemon", first=0.05),
     "break": Fault("break", alone="break"),
 }
-UNMOUNTING = frozenset(kind for kind, fault in FAULTS.items() if fault.column in ("restart", "host"))
+UNMOUNTING = frozenset(kind for kind, fault in FAULTS.items() if fault.column in ("stop", "host"))
 
 
 def columns(hosts: int) -> dict[str, str]:

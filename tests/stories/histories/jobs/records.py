@@ -151,7 +151,7 @@ class Referee:
         may one with --grace whose lease expires while its host loads; see the limits in fs/cluster/README.md."""
         if self.site.gauge.has_hitch(lock.created - 2 * self.site.ttl):
             return math.inf
-        outages = sum(self.score.columns[episode.kind] in ("outage", "restart", "host", "daemon")
+        outages = sum(self.score.columns[episode.kind] in ("outage", "stop", "host", "daemon")
                       or FAULTS[episode.kind].slow and "--grace $GRACE" in lock.recipe.line
                       for episode in self.site.episodes if episode.ended > lock.created and episode.begun < sample.taken)
         return sum(since < sample.taken for since in lock.idle) + CONTENDERS * outages

@@ -12,8 +12,6 @@ MANUAL = Path(__file__).resolve().parents[4] / "tools/docs/lokt-guard.7.md"
 READER = Path(__file__).resolve().parents[3] / "harness/helpers/manual"
 SAFETY, PROGRESS = "WHICH RECIPE IS SAFE", "WHICH JOB SURVIVES"
 AIMED = {"signal", "break"}  # these faults are meant to end a job, so the second table lacks them
-# The headings of the manual that have another name here.
-COLUMNS = {"handover": "server"}
 
 
 class Answer(enum.Enum):
@@ -70,7 +68,7 @@ def parse(manual: Path, section: str, answer: Callable[[str], T], rows: set[str]
     if found.returncode:
         raise ValueError(found.stderr.strip())
     lines = [line.split("\t") for line in found.stdout.splitlines()]
-    found_columns = [COLUMNS.get(heading, heading) for heading in lines[0][1:]]
+    found_columns = lines[0][1:]
     table = {(row, column): answer(word) for row, *words in lines[1:] for column, word in zip(found_columns, words, strict=True)}
     if odd := table.keys() ^ {(row, column) for row in rows for column in columns}:
         raise ValueError("{} and the proof differ in the cell '{}', '{}'".format(section, *min(odd)))

@@ -296,7 +296,7 @@ static int kind_find(struct watchdog *watchdog)
 }
 
 /* Replaces the mount's path with one through /proc/self/fd, so that later calls reach this same mount even after a lazy
- * unmount. In a cluster a hold ends with its mount, so a newer mount is of no use. Returns 0 or an errno. */
+ * unmount. In a cluster guard kills its job when the mount ends, so a newer mount is of no use. Returns 0 or an errno. */
 static int mount_pin(struct mount *mount)
 {
 	const int root = open(mount->root, O_PATH | O_CLOEXEC);

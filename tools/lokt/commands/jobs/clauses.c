@@ -98,7 +98,7 @@ const char *freeze_clause(const struct job_row *row, bool blame)
 static const char *loss_text(const struct last_run *last)
 {
 	if (strcmp(last->reason, "gone") == 0)
-		return "its host was lost or cut off";
+		return "its host was lost or cut off, or restarted Lokt";
 	if (strcmp(last->reason, "reboot") == 0)
 		return "ended by a reboot";
 	return strcmp(last->event, "force-break") == 0 ? "its hold was broken" : "its hold expired";

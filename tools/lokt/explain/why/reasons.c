@@ -402,7 +402,7 @@ static const char *end_text(const struct event *event)
 	if (*outcome_text(event->ending))
 		return outcome_text(event->ending);
 	if (strcmp(event->hold.reason, "gone") == 0)
-		return "the session of its host ended";
+		return "its host lost its session or restarted Lokt";
 	return event->hold.reason;
 }
 
