@@ -19,7 +19,7 @@ interrupted() {
 	lokt_stop
 	kill -CONT "$(pgrep -P $tracer)"
 	wait_until 10 eval 'grep -q "waiting up to a minute" said || lib_dead $tracer'
-	lokt_start
+	${comeback:-lokt_start}
 	wait $tracer || code=$?
 	same "$*: the exit code, after: $(<said)" "$1" $code
 }
@@ -40,6 +40,19 @@ rival=''
 runs openat "$lock" x  # it has the grant
 runs pread64 "$lock" x # it has read its token
 runs openat "$summary" x --grace 5m
+
+# restarts: no daemon stays for the second in which it would keep the unused grant for an outcome.
+restarts() {
+	for _ in {1..40}; do
+		lokt_launch
+		sleep 0.6
+		! happened '.event == "acquire" and .name == "again" and .token > $first' --argjson first "$first" || return 0
+		lokt_stop
+	done
+	fail "guard waits behind its own unused grant"
+}
+first=$(($(jq .token <"$L/token") + 1))
+comeback=restarts runs openat "$L/again@timeout=300000ms" again
 
 # A check that the stop has cut short is made again.
 named_pool gpu a b
