@@ -41,6 +41,8 @@ SAMPLES = [
     ("a double grant", TWO + "steady h1 5 55"),
     ("", LOST + "steady h1 5 55"),
     ("a hold without a TTL was lost", LOST + "steady h1 5 70"),
+    ("", LOST + "59 9 down h1; 65 9 up h1; steady h1 5 70"),
+    ("a hold without a TTL was lost", LOST + "30 9 down h1; 40 9 up h1; steady h1 5 70"),
     ("", LOST + "30 9 leap h1; 31 9 leap h1; steady h1 5 70"),
     ("a lost hold came back", LOST + "70 11 read 11:1; 71 11 seen 11:1 OK 1 held"),
     ("", QUEUE + "steady h1 5 25"),
