@@ -57,7 +57,7 @@ void holds_recover(struct engine *engine, const struct event *event, struct effe
 		engine->next_token = engine->token_limit;
 	if (engine->next_token < event->token)
 		engine->next_token = event->token;
-	lulls_recover(engine);
+	lulls_recover(engine, event->same_boot);
 	while ((claim = orphan_find(engine, id, CLAIM_LOST))) { /* nobody is left to be told */
 		id = claim->id;
 		claim_destroy(engine, claim);

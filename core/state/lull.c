@@ -76,7 +76,7 @@ bool lulls_replay(struct engine *engine, const struct claim *claim, int64_t wall
 }
 
 /* A break that is dated in the future is from before the clock was set back, and may be hours old. */
-void lulls_recover(struct engine *engine)
+void lulls_recover(struct engine *engine, bool same_boot)
 {
 	const struct now *now = &engine->now;
 
@@ -88,7 +88,7 @@ void lulls_recover(struct engine *engine)
 		node = tree_next(node);
 		if (lull->timer.deadline_ns != NEVER)
 			continue;
-		if (until_ns > now->mono_ns && lull->wall_ms <= now->wall_ms)
+		if (same_boot && until_ns > now->mono_ns && lull->wall_ms <= now->wall_ms)
 			lull_arm(engine, lull, until_ns, true);
 		else
 			lull_end(engine, lull);

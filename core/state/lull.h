@@ -30,8 +30,8 @@ void lulls_extend(struct engine *engine, const struct record *record, uint64_t u
 /* Notes a break of this claim that the log shows at `wall_ms`. Returns false if there is no memory. */
 bool lulls_replay(struct engine *engine, const struct claim *claim, int64_t wall_ms);
 
-/* Gives the replayed breaks the rest of their second. */
-void lulls_recover(struct engine *engine);
+/* Gives the replayed breaks the rest of their second, unless a reboot has ended all jobs. */
+void lulls_recover(struct engine *engine, bool same_boot);
 
 /* Ends a lull, and has the queues looked at that it has held up. */
 void lull_end(struct engine *engine, struct lull *lull);

@@ -440,7 +440,7 @@ void model_restart(struct model *model, bool same_boot, int64_t away_ms)
 		model->now = model->slept = 0;
 	}
 	for (struct respite *lull = model->lulls; lull < model->lulls + MODEL_NAMES; lull++) {
-		const int64_t left_ms = lull->broken_ms + 1000 - wall_of(model);
+		const int64_t left_ms = same_boot ? lull->broken_ms + 1000 - wall_of(model) : 0;
 
 		*lull = (struct respite){
 			left_ms > 0 ? model->now + (uint64_t)left_ms : NEVER, ++model->arms, 0};
