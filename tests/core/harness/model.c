@@ -257,6 +257,19 @@ unsigned dying_names(const struct model *model)
 	return names;
 }
 
+/* Returns the names of a waiter, and those of the spared waiters before it at its pools. */
+static unsigned names_with_spared(const struct model *model, const struct asker *asker)
+{
+	unsigned names = asker->names, pools = asker->pools;
+
+	for (const struct asker *a = asker; a-- > model->askers;)
+		if (a->stage == STAGE_WAITS && a->spared && (a->pools & pools)) {
+			names |= a->names;
+			pools |= a->pools;
+		}
+	return names;
+}
+
 /* Returns these names, those of the first waiter for each of them, and so on. */
 static unsigned names_ahead(const struct model *model, unsigned names)
 {
@@ -266,7 +279,7 @@ static unsigned names_ahead(const struct model *model, unsigned names)
 		if (a->stage != STAGE_WAITS || cools(model, a))
 			continue;
 		if (model_queues(a) & names & ~seen)
-			more |= a->names;
+			more |= names_with_spared(model, a);
 		seen |= model_queues(a);
 	}
 	return more == names ? names : names_ahead(model, more);
@@ -293,7 +306,7 @@ bool model_spares(const struct model *model, const struct asker *asker)
 	for (int i = 0; i < MODEL_NAMES; i++)
 		if ((asker->names & ~asker->pools & 1U << i) && !fits_beside(model, asker, 1U << i))
 			return false;
-	return (names_ahead(model, asker->names) & dying_names(model)) &&
+	return (names_ahead(model, names_with_spared(model, asker)) & dying_names(model)) &&
 		(asker->ripe || !cools(model, asker));
 }
 

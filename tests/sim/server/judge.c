@@ -365,7 +365,8 @@ static void command_answered(const struct process *process, const struct thread 
 	if (err == 0 && !thread->logged_seq && !(fleeting && log_failed(thread->asked_ns)))
 		fail("%d is told that it is done, but the log does not say so", process->pid);
 	if (err != 0 && thread->logged_seq && thread->logged_seq != thread->shared_seq &&
-		err != ECONNABORTED && !process->dying && !log_failed(thread->asked_ns))
+		err != ECONNABORTED && !process->dying && !log_failed(thread->asked_ns) &&
+		thread->asked_ns >= world->judge.mended_ns)
 		fail("%d is told '%s', but line %llu of the log says that it is done", process->pid,
 			strerror(err), (unsigned long long)thread->logged_seq);
 	if (err == 0 && !fleeting)

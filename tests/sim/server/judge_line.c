@@ -82,6 +82,8 @@ static void acquired(const struct log_entry *entry)
 		fail("token %llu was granted after %llu", (unsigned long long)entry->token,
 			(unsigned long long)judge->token);
 	judge->token = entry->token;
+	if (judge->granted_ns < judge->failed_ns)
+		judge->mended_ns = world->mono_ns;
 	judge->granted_ns = world->mono_ns;
 	for (unsigned i = 0; i < judge->n_holds; i++)
 		if (hold_bars(&judge->holds[i], &entry->wish))
