@@ -49,12 +49,14 @@ static unsigned appends_count(const struct node *file, uint64_t ticket)
 	return count;
 }
 
-/* Returns true if a lease got a signal while its answer waited for a dying job, and the log has taken the grant back. */
+/* Returns true if a lease got a signal while its answer waited for a dying job, and the log has taken the grant back. If the
+ * session ends first, a confirmed lease stays, as the limits of requests in fs/cluster/README.md say. */
 static bool is_undone(const struct request *request)
 {
 	const struct fate *fate = &request->fates[store.restores];
 
-	return request->answer.err == ERR_INTERRUPTED && fate->follows_break && fate->withdrawn;
+	return request->answer.err == ERR_INTERRUPTED && fate->follows_break &&
+		(fate->withdrawn || !session_find(observer, fate->session));
 }
 
 /* A request that fails has no effect, unless its error leaves that open. */
