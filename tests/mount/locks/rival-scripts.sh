@@ -114,3 +114,21 @@ keeper_ends
 keep 'lokt lock x' :
 step 0 'lokt lock x || lokt unlock x --force'
 keeper_ends
+
+# ---- any program is a script, except where it calls unlink(2) itself ----
+keep 'lokt lock x' :
+cp "$BASH" no-shell
+./no-shell -c 'lokt lock x -q || lokt unlock x; exit' 2>said
+same "the code of a shell with another name" 4 $?
+python3 -c 'import subprocess as s; s.run(["lokt", "lock", "x"]); exit(s.run(["lokt", "unlock", "x"]).returncode)' 2>said
+same "the code of Python" 4 $?
+check "a worker's unlink" python3 -c 'import os, subprocess as s; s.run(["lokt", "lock", "x", "-q"]); os.unlink(os.environ["M"] + "/leases/x")'
+keeper_ends
+
+# ---- other leases do not end the protection, whether they have ended or last ----
+keep 'lokt lock x' 'lokt unlock x'
+step 4 'lokt lock x -q
+	for i in {1..1500}; do echo 1ms >"$M/leases/short$i"; done
+	for i in {1..300}; do echo 10m >"$M/leases/long$i"; done
+	lokt unlock x'
+keeper_ends

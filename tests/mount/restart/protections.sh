@@ -12,7 +12,7 @@ LOKTFS=$NEW/loktfs # for lokt mount
 . "$lib_tree/tests/harness/named-lib.sh" || exit 1
 trap 'lib_jobs_end; umount -l /mnt/* 2>/dev/null' EXIT
 
-rows=(descriptor guard lease freeze declaration cooldown slot flock broken_guard broken_lease links)
+rows=(descriptor guard lease freeze declaration cooldown slot flock broken_guard broken_lease script links)
 events=(server_crash supervisor_crash upgrade restart remount)
 
 # ---- the rows ----
@@ -113,6 +113,26 @@ broken_lease_just_before() { code 0 unlock under --force; }
 broken_lease_just_after() { next_start under; }
 broken_lease_kept() { follows_break under; }
 broken_lease_end() { ends under; }
+
+# The last release kept its notes of scripts only in memory, so for an upgrade this row begins after the first one.
+script_begin() { [ "$event" = upgrade ] || script_start; }
+script_start() {
+	# shellcheck disable=SC2016 # for that shell
+	(sh -c 'echo 1h >"$0" && ./work script; exit' "$M/leases/script" &)
+	works script
+}
+
+# A restart forgets which script has the lease.
+script_kept() {
+	local wanted=4
+	[ "$event" != upgrade ] || { script_start && check "a second upgrade" "$NEW/loktfs" --upgrade "$M" && lokt_started; }
+	[[ $event != re* ]] || wanted=0
+	kept_out script
+	# shellcheck disable=SC2016 # for that shell
+	sh -c '"$0" lock script -q || "$0" unlock script; exit' "$LOKT" 2>said
+	same "the release by a refused script, which says $(<said)" $wanted $?
+}
+script_end() { job_end script; }
 
 # links_protect: nothing is mounted, and programs cannot lock on the bare disk.
 links_protect() {

@@ -305,6 +305,36 @@ static void a_note_keeps_its_layout(void)
 	CHECK_EQUAL(offsetof(struct carry_note, place), offsetof(struct carry_file, holder));
 }
 
+/* The table of 0.16.0, which follows the others. */
+static void script_members(void)
+{
+	const off_t entry = OLD_SIZE_SPOOLED + 176;
+
+	counter = 0;
+	WITH(c.head->last_script, 42944, 8, 1);
+	ANY(c.head->script_serial, 42952, 8);
+	ANY(c.scripts[1].serial, entry, 8);
+	ANY(c.scripts[1].token, entry + 8, 8);
+	ANY(c.scripts[1].script.pid, entry + 16, 4);
+	ANY(c.scripts[1].script.start_ns, entry + 24, 8);
+	ANY(c.scripts[1].uid, entry + 32, 4);
+	ANY(c.scripts[1].asker, entry + 36, 4);
+	WITH(c.scripts[1].name[127], entry + 40 + 127, 1, 'n');
+}
+
+static void the_scripts_are_found(void)
+{
+	const uint64_t magic = OLD_MAGIC;
+
+	old = memfd_create("old", 0);
+	put(0, &magic, 8);
+	script_members();
+	CHECK(carry_map(&c, old));
+	script_members();
+	carry_unmap(&c);
+	close(old);
+}
+
 /* Checks that the values count up from `first`. */
 #define COUNT_UP(first, ...)                                                                       \
 	do {                                                                                       \
@@ -332,6 +362,7 @@ int main(void)
 		{"every member of layout 7 is found", every_member_is_found},
 		{"the spool, the debt and the parts of 9477774 are found", the_spool_is_found},
 		{"a note of a lock has the layout of 9477774", a_note_keeps_its_layout},
+		{"the notes of scripts are found", the_scripts_are_found},
 		{"stored numbers keep their meaning", stored_numbers_keep_their_meaning},
 	};
 
