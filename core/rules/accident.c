@@ -24,11 +24,15 @@ enum err accident_check(
 		return lease_to_break(engine, event) ? ERR_PERMISSION : OK;
 	const struct freeze *freeze = freeze_named(engine, event->name);
 
+	if (freeze && event->freezer && event->freezer - 1 != freeze->uid)
+		return ERR_ABSENT;
 	if (!freeze || *freeze->key.label)
 		return OK;
 	if (!freeze_may_lift(engine, freeze, &event->who))
 		return freeze_yields_to_holder(engine, freeze, &event->who) ? ERR_PERMISSION : OK;
-	if (event->kind == EVENT_UNFREEZE || knows(freeze, event, host))
+	if (event->kind == EVENT_UNFREEZE)
+		return freeze->uid == event->who.uid || event->freezer ? OK : ERR_PERMISSION;
+	if (knows(freeze, event, host))
 		return OK;
 	if (deadline_after(boot_ns, event->ttl_ms + SLACK_MS) < freeze->timer.deadline_ns)
 		return ERR_EXISTS;

@@ -18,7 +18,9 @@ static inline bool accident_is_possible(enum event_kind kind)
 
 /* Returns OK if the host may step `event`. `host` is the sender's number, and `boot_ns` the engine's time. Otherwise returns:
  *
- *   ERR_PERMISSION  if it would remove another user's lease, or if only a hold lets it change another user's freeze
+ *   ERR_PERMISSION  if it would remove another user's lease, or if only a hold lets it change another user's freeze. Also if it
+ *                   would lift another user's freeze that has no label, without naming that user in event::freezer.
+ *   ERR_ABSENT      if the freeze is not of the user that it names
  *   ERR_EXISTS      if it would shorten the freeze of another process, without repeating its label or its reason */
 enum err accident_check(
 	const struct engine *engine, const struct event *event, uint32_t host, uint64_t boot_ns);

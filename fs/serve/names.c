@@ -16,6 +16,28 @@ static enum err name_read(const char *text, size_t len, struct spec *spec)
 	return OK;
 }
 
+/* Reads the name of a file in freezes/, without its user, into spec::names. */
+static enum err freeze_name_read(const char *text, struct spec *spec)
+{
+	const size_t len = user_suffix_cut(text, &(uint32_t){0});
+
+	if (len > SPEC_MAX)
+		return ERR_TOO_LONG;
+	*(char *)mempcpy(spec->names, text, len) = '\0';
+	if (freeze_key_parse(spec->names, &(struct freeze_key){0}) == OK)
+		return OK;
+	return name_read(text, len, spec);
+}
+
+uint32_t name_freezer(uint64_t dir, const char *file)
+{
+	uint32_t uid = UINT32_MAX;
+
+	if (dir == INODE_FREEZES)
+		user_suffix_cut(file, &uid);
+	return uid == UINT32_MAX ? 0 : uid + 1;
+}
+
 enum err name_accept(
 	const struct daemon *daemon, uint64_t dir, const char **name, struct spec *spec)
 {
@@ -30,11 +52,7 @@ enum err name_accept(
 		return err == OK || path_grant_parse(text, len, spec) == OK ? OK : err;
 	case INODE_LEASES: return lease_parse(text, len, spec);
 	case INODE_JOBS: return job_key_parse(text, &(struct job_key){0});
-	case INODE_FREEZES:
-		if (freeze_key_parse(text, &(struct freeze_key){0}) == OK)
-			return OK;
-		err = name_read(text, len, spec);
-		break;
+	case INODE_FREEZES: err = freeze_name_read(text, spec); break;
 	case INODE_STATUS:
 		if (strcmp(text, STATUS_MOUNT STATUS_SUFFIX) == 0) {
 			*name = STATUS_MOUNT;
@@ -68,4 +86,11 @@ bool name_exists(const struct daemon *daemon, uint64_t dir, const char *name)
 		return lease_parse(name, strlen(name), &spec) == OK &&
 			(spec.timeout_ms > 0 || engine_lease(daemon->host.engine, spec.names) != 0);
 	return true;
+}
+
+bool name_has_freezer(const struct daemon *daemon, const char *name, uint32_t freezer)
+{
+	const struct freeze *freeze = freezer ? freeze_named(daemon->host.engine, name) : nullptr;
+
+	return !freezer || (freeze && freeze->uid == freezer - 1);
 }

@@ -48,6 +48,7 @@ static void a_freeze_is_shortened_only_knowingly(void)
 	CHECK(got(w, freezes(w, "root", "a@label=x", "1m"), OK));
 	CHECK(got(w, unfreezes(w, "root", "a"), OK));
 	CHECK(got(w, freezes(w, "alice", "a", "1h"), OK));
+	CHECK(got(w, unfreezes(w, "root", "a"), ERR_PERMISSION));
 	CHECK(got(w, freezes(w, "root", "a", "3598s"), OK));
 	world_destroy(w);
 }

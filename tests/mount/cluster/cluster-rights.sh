@@ -49,7 +49,7 @@ row_freeze() {
 
 row_lift() {
 	expect_as $other 'write OK' "$LEASE:$M/freezes/$name" write:1h
-	may unlink EPERM "unlink:$asked/freezes/$name"
+	may unlink EPERM "unlink:$asked/freezes/$name@uid=${other%%:*}"
 }
 
 row_break() {

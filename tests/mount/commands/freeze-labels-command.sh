@@ -103,5 +103,5 @@ other 4 unfreeze x
 shows 'root has frozen it'
 code 0 unfreeze x
 other 0 freeze x 1m
-code 0 unfreeze x
+code 0 unfreeze x --force
 shows "you have lifted another user's freeze: x was frozen by $ada"

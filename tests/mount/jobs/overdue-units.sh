@@ -40,3 +40,14 @@ same "their watches" "$((32 * day)) $((367 * day))" "$(jq '.jobs[0].watch.overdu
 
 code 64 guard job --every 0.5mo -- true
 code 64 last job --within 1y
+
+# ---- where a capital M could skip jobs or end a freeze early, it is refused ----
+for words in 'guard x --every 1M -- true' 'lock x --every 1M' 'lock x 1M' 'lock x --ttl 1M' 'freeze x 1M' 'freeze x --ttl=1M'; do
+	# shellcheck disable=SC2086 # they are words
+	code 64 $words
+	told "write 1m for minutes, or 30d for a month"
+done
+check "a refused command has no effect" state_is x free
+code 0 lock x 30M -w 1M
+code 0 renew x 1M
+code 0 freeze x PT1M

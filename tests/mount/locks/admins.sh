@@ -39,7 +39,7 @@ for admin in "$first" "$second"; do
 	expect_as "$admin" 'write OK' "open:wr+creat+trunc:$F/roots" write:2h
 	expect_as "$admin" 'unlink OK' "unlink:$F/roots"
 	expect_as $ada 'write OK' "open:wr+creat+trunc:$F/x" write:1h
-	expect_as "$admin" 'unlink OK' "unlink:$F/x"
+	expect_as "$admin" 'unlink OK' "unlink:$F/x@uid=$ada"
 
 	# Breaking: this grant, and no other; by whom is told.
 	token=$(status x .holder.token)

@@ -36,3 +36,18 @@ check "a shell's own freeze" sh -c "echo 1h >'$M/freezes/x' && echo 5m >'$M/free
 lasts 5
 code 0 freeze x 1h --label a
 code 0 freeze x 1m --label a
+
+# ---- the advice shortens a freeze, and lets no waiter in ----
+PATH=${LOKT%/*}:$PATH
+for case in plain: given:holidays run/file:; do
+	name=${case%:*}
+	code 0 freeze "$name" 10d --reason "${case#*:}"
+	before=$(count .)
+	code 2 freeze "$name" 1h
+	advice=$(grep -o 'lokt freeze .*' said) || fail "no advice: $(<said)"
+	check "$advice" sh -ec "$advice"
+	same "the freezes of $name" 3600000 "$(cat "$M/freezes/${name/\//%2F}"* | jq .ttl_ms)"
+	same "the first step for $name" freeze "$(events . | jq -rs ".[$before].event")"
+done
+expect 'write EEXIST' "open:wr+trunc:$M/freezes/given" write:1s
+check "why advises no gap" grep "add yours first, and then run rm freezes/given$" "$M/why"

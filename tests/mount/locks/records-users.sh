@@ -39,7 +39,7 @@ excused_by() {
 	let_go "$holder"
 	settled
 	record late "select(.uid == $ada) | .watch.excused, .trouble"
-	rm "$M/freezes/late"
+	rm "$M/freezes/late@uid=$1"
 }
 run_as "$ada" late@overdue=1ms
 is_overdue late

@@ -34,3 +34,38 @@ same "root's freeze" '[0,3600000]' "$(status x '.freeze | [.uid, .ttl_ms]' -c)"
 same "a holder's right" none "$(as "$ada" cat "$M/status/x.json" | jq -r '.all_freezes[0].may')"
 check "a holder's freeze beside it" as "$ada" sh -c "echo 2h >'$M/freezes/x@label=mine'"
 let_go "$holder"
+
+# ---- root, and a freeze of ada ----
+export LOKT_MOUNT=$M
+PATH=${LOKT%/*}:$PATH
+: >"$M/declared/own" && chown "$ada" "$M/declared/own" || exit 1
+
+# frozen_by_ada [SUFFIX]: ada freezes the lock `own`.
+frozen_by_ada() {
+	check "ada's freeze" as "$ada" sh -c "echo 10d >'$M/freezes/own$1'"
+}
+
+# lifts PATTERN FILE: the file has advice that matches, and it lifts the freeze.
+lifts() {
+	local advice
+	advice=$(grep -o "$1" "$2") || fail "no advice in: $(<"$2")"
+	check "$advice" sh -c "cd '$M' && $advice"
+	refute "the freeze after $advice" test -e "$M/freezes/own"
+	frozen_by_ada ''
+}
+
+frozen_by_ada ''
+code 4 unfreeze own
+lifts 'lokt unfreeze .*' said
+code 2 why own
+lifts 'lokt unfreeze own[ a-z-]*force' said
+code 3 unfreeze own --label other
+lifts 'lokt unfreeze .*' said
+expect 'unlink EPERM' "unlink:$M/freezes/own"
+lifts 'rm freezes/.*' "$M/why"
+expect 'unlink ENOENT' "unlink:$M/freezes/own@uid=$bob"
+expect 'open ENOENT' "open:wr+creat:$M/freezes/other@uid=0"
+expect_as "$bob" 'unlink EPERM' "unlink:$M/freezes/own@uid=$ada"
+check "the same account needs no flag" as "$ada" rm "$M/freezes/own"
+frozen_by_ada @label=mine
+code 0 unfreeze own --label mine

@@ -210,7 +210,7 @@ class Story:
 
     def thaw(self, freeze):
         jobs = [job for job in self.jobs if freeze in job.freezes]
-        label = ["--label", freeze.label] if freeze.label else []
+        label = ["--label", freeze.label] if freeze.label else ["--force"]
         self.lokt(jobs[0] if freeze.target != "*" else None, "unfreeze", freeze.target, *label)
         for job in jobs:
             job.freezes.remove(freeze)

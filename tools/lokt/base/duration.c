@@ -1,8 +1,10 @@
 /* See duration.h. */
 #include "duration.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 #include <time.h>
 
 #include "str.h"
@@ -126,4 +128,11 @@ int64_t boot_ms(void)
 
 	clock_gettime(CLOCK_BOOTTIME, &now);
 	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+bool duration_is_ambiguous(const char *text)
+{
+	const char *unit = strpbrk(text, "MPpWwDdHh");
+
+	return unit && *unit == 'M' && !isalpha((unsigned char)unit[1]);
 }

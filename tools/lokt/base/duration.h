@@ -10,6 +10,10 @@
 #define DURATION_NONE INT64_MAX
 #define DURATION_UNSET (-1) /* the user gave no duration, so the mount's default applies */
 
+/* Returns true if the text of a duration has an M that could mean minutes or months. An M is not ambiguous after weeks, days or
+ * hours, or in an ISO 8601 duration. */
+bool duration_is_ambiguous(const char *text);
+
 #define DURATION_TEXT 40 /* the buffer size for duration_spell() */
 
 /* Formats a duration for people to read: "41 s", "12 ms", "1 h 30 min". */

@@ -181,7 +181,7 @@ int renew_main(int argc, char **argv)
 
 	if (!args_parse(&args, argc, argv, &code))
 		return code;
-	if (!args_take_time(&args, &wish.ttl_ms) || !label_choose(&args, owner, wish.label))
+	if (!args_take_time(&args, &wish.ttl_ms, false) || !label_choose(&args, owner, wish.label))
 		return CODE_USAGE;
 	code = name_settle(&args, &wish.mount, where);
 	wish.names = args.operands[0];

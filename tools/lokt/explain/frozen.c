@@ -5,6 +5,7 @@
 
 #include "base/duration.h"
 #include "base/str.h"
+#include "client/mount/caller.h"
 #include "client/mount/label.h"
 #include "client/view/view.h"
 #include "core/base/spec.h"
@@ -42,4 +43,9 @@ const char *freeze_operands(const struct freeze_view *freeze)
 	char word[WORD_QUOTED];
 
 	return str("%s%s", word_quote(word, freeze->name), str_opt(" --label ", freeze->label));
+}
+
+const char *freeze_force(const struct freeze_view *freeze, const struct caller *caller)
+{
+	return freeze->by.uid != caller->uid && !*freeze->label ? " --force" : "";
 }

@@ -6,6 +6,8 @@
 
 #include "client/view/view.h"
 
+struct caller;
+
 /* Returns who has set a freeze, and its freeze label if it has one: "frozen by ada under the label holidays". */
 const char *freeze_by_text(const struct freeze_view *freeze);
 
@@ -19,7 +21,10 @@ const char *freeze_what(const char *name);
 /* Describes a freeze in a whole sentence: "prod-* is frozen by ada, thaws in 7 s". */
 const char *freeze_sentence(const struct freeze_view *freeze);
 
-/* Returns the arguments that `lokt unfreeze` needs to lift this freeze, quoted for a shell. */
+/* Returns the arguments that name this freeze in a command, quoted for a shell. */
 const char *freeze_operands(const struct freeze_view *freeze);
+
+/* Returns " --force" if the caller needs that flag to lift the freeze, and otherwise "". */
+const char *freeze_force(const struct freeze_view *freeze, const struct caller *caller);
 
 #endif

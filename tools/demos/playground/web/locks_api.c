@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/output.h"
@@ -285,7 +286,9 @@ static void freeze(struct http_request *request)
 			"%s is frozen for %g s", name, seconds);
 	else if (errno == EEXIST)
 		http_error(request, 409, "seconds",
-			"%s: it is already frozen for longer; unfreeze it first", what);
+			"%s: it is already frozen for longer; to shorten that freeze, repeat its reason; "
+			"if it has none, first freeze the lock for as long again with a reason",
+			what);
 	else if (errno == EINVAL && fd < 0)
 		field_refuse(request, "name", "printable text");
 	else if (errno == EINVAL)
@@ -297,26 +300,41 @@ static void freeze(struct http_request *request)
 		close(fd);
 }
 
+/* Removes the file of a freeze. If that is another user's, it adds the user to `path`, and sets `*forced`. Returns as unlink(2). */
+static int freeze_remove(char path[PATH_MAX], bool *forced)
+{
+	struct stat st;
+
+	*forced = stat(path, &st) == 0 && st.st_uid != geteuid();
+	if (*forced)
+		text_append(path, PATH_MAX, "@uid=%u", st.st_uid);
+	return unlink(path);
+}
+
 static void thaw(struct http_request *request)
 {
 	const char *what = "cannot unfreeze the lock", *name;
 	char path[PATH_MAX], files[LINE_SIZE] = "";
+	bool forced;
 
 	if (!field_name(request, "name", OR_FILE | OR_ALL, &name) ||
 		!action_is_possible(request, what))
 		return;
-	shell_word_append(files, "rm ", entry_path(request, "freezes", name, "", path));
-	if (unlink(path) == 0)
+	entry_path(request, "freezes", name, "", path);
+	if (freeze_remove(path, &forced) == 0) {
+		shell_word_append(files, "rm ", path);
 		action_reply(request, 200,
-			action_notice(DESCRIBE(request, files, job_lokt, "unfreeze", name),
+			action_notice(DESCRIBE(request, files, job_lokt, "unfreeze", name,
+					      forced ? "--force" : NULL),
 				"Unfroze %s.", name),
 			"%s is thawed", name);
-	else if (errno == ENOENT)
+	} else if (errno == ENOENT) {
 		http_error(request, 404, "name",
 			"%s: %s is not frozen; its freeze may have expired, so list the locks again",
 			what, name);
-	else
+	} else {
 		http_mount_error(request, what, errno);
+	}
 }
 
 static void break_hold(struct http_request *request)

@@ -9,6 +9,7 @@
 #include "base/output.h"
 #include "base/spelling.h"
 #include "base/str.h"
+#include "client/mount/caller.h"
 #include "client/proc/keeper.h"
 #include "client/view/view.h"
 #include "explain/named.h"
@@ -115,15 +116,18 @@ static void holders_check(struct doctor *doctor)
 
 static void freezes_check(struct doctor *doctor)
 {
+	struct caller caller;
 	int count = 0;
 
+	caller_find(&caller, &doctor->mount, NULL);
 	view_each(freeze, doctor->status, freezes) {
 		const char *name = freeze->name;
 		bool all = strcmp(name, "@all") == 0;
 
 		if (!all && freeze->left_ms >= SOON_MS)
 			continue;
-		const char *lift = offer("to lift it:\tlokt unfreeze %s", freeze_operands(freeze));
+		const char *lift = offer("to lift it:\tlokt unfreeze %s%s", freeze_operands(freeze),
+			freeze_force(freeze, &caller));
 
 		if (count++ < EACH)
 			doctor_add(doctor, LEVEL_NOTE, "freezes",
@@ -157,7 +161,7 @@ void people_check(struct doctor *doctor)
 {
 	if (!doctor->status)
 		return;
-	keepers_find(doctor->mount.root, doctor->status->locks);
+	mount_keepers_add(&doctor->mount, doctor->status->locks);
 	holders_check(doctor);
 	freezes_check(doctor);
 	cooldowns_check(doctor);

@@ -13,8 +13,10 @@
 #include "base/output.h"
 #include "base/user.h"
 #include "base/str.h"
+#include "client/mount/caller.h"
 #include "client/records.h"
 #include "client/view/view.h"
+#include "explain/frozen.h"
 #include "transfer_mount.h"
 #include "tree.h"
 
@@ -155,7 +157,18 @@ static void watch_report(const struct watch *watch)
 	say("the watch %s of %s is left out: the mount has one of its own", watch->name, user);
 }
 
-static void import_report(const struct archive *archive)
+static void all_frozen_say(const struct term *term, const struct mount *mount)
+{
+	const struct freeze_view freeze = {
+		.name = term->names, .label = term->label, .by.uid = term->uid};
+	struct caller caller;
+
+	caller_find(&caller, mount, NULL);
+	say("the whole mount is frozen; lift that with:\t%s unfreeze %s%s", advice_lokt(),
+		freeze_operands(&freeze), freeze_force(&freeze, &caller));
+}
+
+static void import_report(const struct archive *archive, const struct mount *mount)
 {
 	char counts[128];
 
@@ -166,8 +179,7 @@ static void import_report(const struct archive *archive)
 				term->present ? "the mount has one of its own"
 					      : "it has run out since the export");
 		else if (strcmp(term->names, "@all") == 0)
-			say("the whole mount is frozen; lift that with:\t%s unfreeze @all%s%s",
-				advice_lokt(), *term->label ? " --label " : "", term->label);
+			all_frozen_say(term, mount);
 	}
 	for (size_t i = 0; i < archive->watches.count; i++)
 		watch_report(&archive->watches.at[i]);
@@ -193,7 +205,7 @@ static int import_run(const struct transfer_mount *transfer, struct archive *arc
 		say("the import is incomplete; remove the cause, and run it again");
 		return CODE_ERROR;
 	}
-	import_report(archive);
+	import_report(archive, &transfer->mount);
 	return output_end(CODE_OK);
 }
 

@@ -109,7 +109,7 @@ void feed_freeze(struct feed *feed, const char *name, int64_t ttl_ms)
 	feed_ask(feed, "freeze %" PRId64 " %s\n", ttl_ms, name);
 }
 
-void feed_unfreeze(struct feed *feed, const char *name)
+void feed_unfreeze(struct feed *feed, const char *name, int64_t uid)
 {
-	feed_ask(feed, "unfreeze 0 %s\n", name);
+	feed_ask(feed, "unfreeze %" PRId64 " %s\n", uid, name);
 }

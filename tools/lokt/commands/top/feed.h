@@ -43,10 +43,10 @@ void feed_ready(struct feed *feed);
 /* No news, or news again. */
 void feed_pause(struct feed *feed, bool paused);
 
-/* Asks for something to be done to `name`: "break TOKEN NAME", "freeze MS NAME", "unfreeze 0 NAME".
+/* Asks for something to be done to `name`: "break TOKEN NAME", "freeze MS NAME", "unfreeze UID NAME".
  * NEWS_DONE tells what came of it. */
 void feed_break(struct feed *feed, const char *name, int64_t token);
 void feed_freeze(struct feed *feed, const char *name, int64_t ttl_ms);
-void feed_unfreeze(struct feed *feed, const char *name);
+void feed_unfreeze(struct feed *feed, const char *name, int64_t uid);
 
 #endif

@@ -82,6 +82,7 @@ static void unfreeze_ask(struct top *top)
 		return;
 	}
 	ask_begin(top, ASK_UNFREEZE, freeze->name);
+	top->freezer = freeze->by.uid;
 	if (*freeze->label)
 		text_append(top->target, sizeof(top->target), FREEZE_LABEL "%s", freeze->label);
 	snprintf(top->question, sizeof(top->question), "unfreeze %s %s? y/n",
@@ -150,7 +151,7 @@ static void answer_key(struct top *top, int key)
 	else if (top->ask == ASK_BREAK)
 		feed_break(&top->feed, top->target, top->token);
 	else
-		feed_unfreeze(&top->feed, top->target);
+		feed_unfreeze(&top->feed, top->target, top->freezer);
 	ask_end(top);
 }
 

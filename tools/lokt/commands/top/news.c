@@ -152,7 +152,8 @@ static void done_say(struct top *top, const char *text)
 		top_say(top, "cannot %s %s: it is not in run/ or files/; end its holder", verb,
 			name);
 	else if (err == EEXIST)
-		top_say(top, "%s is already frozen for longer; press u to lift that freeze first",
+		top_say(top,
+			"%s is already frozen for longer; to shorten that freeze, use lokt freeze",
 			name);
 	else if (err != 0)
 		top_say(top, "%s: %s", name, strerror(err));

@@ -160,7 +160,7 @@ static bool obey(struct source *source, const char *line)
 	else if (strcmp(verb, "freeze") == 0)
 		err = freeze_write(source->mount, name, number);
 	else if (strcmp(verb, "unfreeze") == 0)
-		err = freeze_lift(source->mount, name);
+		err = freeze_overrule(source->mount, name, number);
 	snprintf(text, sizeof(text), "%d %s", err, line);
 	return look(source) && tell(source, NEWS_DONE, text);
 }

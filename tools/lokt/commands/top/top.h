@@ -45,9 +45,9 @@ struct top {
 	enum ask ask;
 	char question[TOP_TEXT];
 	char answer[TOP_FILTER];
-	/* What the question is about: a name, and the token of a hold of it. */
+	/* What the question is about: a name, and the token of a hold of it or the user of its freeze. */
 	char target[SPELLING_ROOM];
-	int64_t token;
+	int64_t token, freezer;
 
 	char message[TOP_TEXT]; /* what came of the last key; shown until message_ms */
 	int64_t message_ms;

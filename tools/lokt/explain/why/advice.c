@@ -219,8 +219,9 @@ void advice_add_thaw(struct advice *advice, const struct reasons *reasons, const
 		if (!own)
 			does = str("%slifts another user's freeze", capacity_text(reasons->role));
 		if (rights_to_freeze(&reasons->caller, reasons->role, freeze) == FREEZE_LIFT)
-			advice_add(advice, does, "lokt unfreeze %s",
-				path ? word : freeze_operands(freeze));
+			advice_add(advice, does, "lokt unfreeze %s%s",
+				path ? word : freeze_operands(freeze),
+				freeze_force(freeze, &reasons->caller));
 		else if (!own)
 			foreign = freeze_later(foreign, freeze);
 	}
