@@ -56,3 +56,23 @@ echo 1h >"$M/freezes/large"
 wait_until 10 in_order || fail "the events are not in order: $(screen)"
 press q
 ended 130
+
+# ---- freezes ----
+check "q leaves the freeze of another process" test -e "$M/freezes/large"
+paint 100x24 thawed
+sees 'holder .* pid [0-9]+'
+press f
+sees '─ +FROZEN 59 min [0-9]+ s'
+tm resize-window -t show -x 180 -y 45
+sees 'without waits in a freeze'
+press q
+ended 130
+sees 'omits the waits that began'
+refute "q leaves the freeze of f" test -e "$M/freezes/thawed"
+echo 10d >"$M/freezes/longer"
+paint 80x24 longer
+sees FROZEN
+press f
+sees 'already frozen for longer'
+press q
+ended 130

@@ -38,26 +38,51 @@ static void note(struct hooks *hooks, const char *format, ...)
 	hooks->note_ms = monotonic_ms() + NOTE_MS;
 }
 
-/* Freezes or thaws the lock. Returns true on success. */
-static bool lock_freeze(struct run *run, bool freeze)
+/* Returns when the freeze of the lock ends, in ms since 1970, or 0 if it has none. Sets `*uid` to its user. */
+static int64_t freeze_find(const struct run *run, int64_t *uid)
 {
-	const struct mosaic *mosaic = run->mosaic;
-	int64_t ms = run->plan->freeze_ms;
-	char time[DURATION_TEXT];
-	int err = freeze ? freeze_write(run->watch.mount, mosaic->name, ms)
-			 : freeze_lift(run->watch.mount, mosaic->name);
+	struct freeze_view *freeze = freeze_look(run->watch.mount, run->mosaic->name);
+	const int64_t until_ms = freeze ? freeze->until_ms : 0;
 
-	duration_spell(time, ms);
+	*uid = freeze ? freeze->by.uid : 0;
+	view_free(freeze);
+	return until_ms;
+}
+
+/* Returns true on success. */
+static bool lock_freeze(struct run *run)
+{
+	struct hooks *hooks = &run->hooks;
+	char time[DURATION_TEXT];
+	int64_t uid;
+	const int64_t before_ms = freeze_find(run, &uid);
+	const int err = freeze_write(run->watch.mount, run->mosaic->name, run->plan->freeze_ms);
+
+	duration_spell(time, run->plan->freeze_ms);
+	if (err == EEXIST)
+		note(hooks, "The lock is already frozen for longer than %s.", time);
+	else if (err)
+		note(hooks, "Cannot freeze the lock: %s", strerror(err));
+	else
+		note(hooks, "Frozen for %s. Press u to unfreeze.", time);
+	if (err == 0 && (!before_ms || before_ms == hooks->thaw_ms))
+		hooks->thaw_ms = freeze_find(run, &uid);
+	return err == 0;
+}
+
+static void lock_thaw(struct run *run)
+{
+	int64_t uid;
+
+	freeze_find(run, &uid);
+	const int err = freeze_overrule(run->watch.mount, run->mosaic->name, uid);
+
 	if (err == ENOENT)
 		note(&run->hooks, "The lock is not frozen.");
 	else if (err)
-		note(&run->hooks, "Cannot %s the lock: %s", freeze ? "freeze" : "unfreeze",
-			strerror(err));
-	else if (freeze)
-		note(&run->hooks, "Frozen for %s. Press u to unfreeze.", time);
+		note(&run->hooks, "Cannot unfreeze the lock: %s", strerror(err));
 	else
 		note(&run->hooks, "The lock is no longer frozen.");
-	return err == 0;
 }
 
 /* ---- killing the holder ---- */
@@ -191,7 +216,7 @@ void hooks_tick(struct run *run)
 		return;
 	if (!hooks->frozen && percent >= plan->freeze_at) {
 		hooks->frozen_at = percent;
-		run->watch.evidence.freezing = hooks->frozen = lock_freeze(run, true);
+		run->watch.evidence.freezing = hooks->frozen = lock_freeze(run);
 		watch_refresh(&run->watch);
 	}
 	if (!hooks->killed && !hooks->killing_ms && percent >= plan->kill_at)
@@ -211,7 +236,18 @@ void hooks_key(struct run *run, char key)
 	} else if (key == 'k') {
 		kill_ask(run);
 	} else {
-		lock_freeze(run, key == 'f');
+		if (key == 'f')
+			lock_freeze(run);
+		else
+			lock_thaw(run);
 		watch_refresh(&run->watch);
 	}
+}
+
+void hooks_finish(const struct run *run)
+{
+	int64_t uid;
+
+	if (run->hooks.thaw_ms && freeze_find(run, &uid) == run->hooks.thaw_ms)
+		freeze_lift(run->watch.mount, run->mosaic->name);
 }

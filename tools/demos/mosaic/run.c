@@ -271,6 +271,7 @@ int run_mosaic(
 		run_loop(&run, &ears, &view);
 		crew_finish(&run.crew);
 		run_settle(&run);
+		hooks_finish(&run);
 		if (view.run && !mosaic_locked(mosaic))
 			run_linger(&run, &ears, &view);
 		view_close(&view);

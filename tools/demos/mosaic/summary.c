@@ -66,18 +66,21 @@ static void waits_print(const struct run *run)
 	const char *most = amount_waited(reports_percentile(reports, 95));
 	const char *were = timeouts == 1 ? "was" : "were";
 	char limit[DURATION_TEXT];
+	const char *omitted = reports->counts[REPORT_FROZEN]
+		? " That omits the waits that began in a freeze."
+		: "";
 
 	if (!output_width()) {
-		printf("The median wait for the lock was %s, and 95 %% were within %s.\n", half,
-			most);
+		printf("The median wait for the lock was %s, and 95 %% were within %s.%s\n", half,
+			most, omitted);
 		if (timeouts)
 			printf("%s timed out and %s retried, which is expected.\n",
 				amount_of(timeouts, "wait"), were);
 		return;
 	}
 	message_print(stdout, 0,
-		str("Tries that got the lock waited a median of %s, and 95 %% at most %s.", half,
-			most));
+		str("Tries that got the lock waited a median of %s, and 95 %% at most %s.%s", half,
+			most, omitted));
 	duration_spell(limit, run->mosaic->timeout_ms);
 	if (timeouts)
 		message_print(stdout, 0,

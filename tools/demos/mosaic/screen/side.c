@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/duration.h"
 #include "base/str.h"
@@ -22,7 +23,7 @@
 #define WIDE 60 /* columns from which the progress fits on one line */
 #define HIGH 8  /* lines from which the progress may take two */
 #define AIRY 14 /* lines from which there are a title and empty lines */
-#define REST 16 /* columns of the text at its right end */
+#define REST 16 /* columns for the text at its right end, at least */
 
 void side_count(struct side *side)
 {
@@ -113,7 +114,7 @@ static void progress_draw(const struct side *side, const struct box *box, int li
 	if (lines > 1)
 		bar_line(y + 1, box->x, box->wide, board, bar);
 	else
-		bar_line(y, x, end - x - REST, board, bar);
+		bar_line(y, x, end - x - MAX(REST, (int)strlen(rest) + 1), board, bar);
 }
 
 /* ---- entries ---- */
@@ -155,6 +156,8 @@ static void figures_draw(const struct side *side, struct flow *flow)
 		str("median %s, p95 %s", amount_waited(side->wait_half),
 			amount_waited(side->wait_most)),
 		"");
+	if (counts[REPORT_FROZEN])
+		flow_entry(flow, TINT_QUIET, "", "without waits in a freeze", "");
 	count_draw(flow, "impatient", counts[REPORT_IMPATIENT], "timeout",
 		str("at %d ms", MOSAIC_IMPATIENT_MS));
 	count_draw(flow, "recovered", counts[REPORT_RECOVERED], "tile", "repainted");
