@@ -143,3 +143,18 @@ guard deaf -- ./polite deaf
 kill -TERM -- "-${guards[deaf]}"
 : >deaf.go
 outcome_is deaf "[0,null]"
+
+# The command ignores a SIGTERM that only guard gets, and finishes its work. If the job gets the signal too, it counts.
+lib_as=(setsid env --default-signal)
+for case in '+:[0,null]' '-:[null,15]'; do
+	name=ignores${case%%:*}
+	name=${name/+}
+	guard "$name" -- env --ignore-signal=TERM ./polite "$name"
+	kill -TERM -- "${case%%:*}${guards[$name]}"
+	# Guard passes its signals on in order.
+	wait_until 5 eval 'grep -Eq "^ShdPnd:\s+0+$" "/proc/${guards[$name]}/status"' || fail "guard does not read the signal"
+	kill -HUP "${guards[$name]}"
+	wait_until 5 test -e "$name.got" || fail "the command does not get SIGHUP"
+	: >"$name.go"
+	outcome_is "$name" "${case#*:}"
+done

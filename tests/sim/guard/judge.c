@@ -30,9 +30,11 @@ static struct {
 	bool dismissed;        /* the warden has told guard that the command has ended */
 	bool stays;            /* and that the rest of the job has not */
 	bool lost;             /* guard has reported a loss */
-	bool stopped;      /* a process outside the job has sent SIGTERM while the command ran */
-	bool stopped_late; /* or after its end, but before guard knew of that */
-	unsigned renewals; /* service::renewals at that time */
+	bool stopped;          /* the job was told to stop while the command ran */
+	bool stopped_late;     /* or so near to its end that either outcome is right */
+	int stop_signal;       /* with this signal */
+	int64_t ignored_ms;    /* when guard alone got a SIGTERM that the command ignores, or 0 */
+	unsigned renewals;     /* service::renewals at that time */
 } seen;
 
 static bool is_alive(enum actor who)
@@ -185,21 +187,37 @@ static uint32_t outcome_of(int status)
 				   : OUTCOME_EXIT + (uint32_t)WEXITSTATUS(status);
 }
 
+/* `missed` is true if the signal may have no effect on a command that runs. */
+static void stop_note(int sig, bool missed)
+{
+	seen.stop_signal = sig;
+	seen.stopped = (is_alive(COMMAND) || !world.processes[COMMAND].born) && !missed;
+	seen.stopped_late = !seen.stopped && !seen.dismissed;
+}
+
 void judge_term(void)
 {
 	if (world.plan.term == TERM_OWN)
 		return;
 	/* A signal to guard alone cannot reach a command whose work ends at this very moment. */
 	const bool finishes = world.plan.term < TERM_GROUP && command_is_done();
+	const bool ignores = world.plan.term < TERM_GROUP && command_is_deaf();
 
-	seen.stopped = (is_alive(COMMAND) && !finishes) || !world.processes[COMMAND].born;
-	seen.stopped_late = !seen.stopped && !seen.dismissed;
+	stop_note(SIGTERM, finishes || ignores);
+	if (ignores && job_works())
+		seen.ignored_ms = world.now_ms;
 }
 
-/* Returns true if `outcome` is right for a command that has ended with `status`. After SIGTERM, an exit code of 0 is no success. */
+void judge_ctrl_c(void)
+{
+	if (world.plan.watched)
+		stop_note(SIGINT, false);
+}
+
+/* Returns true if `outcome` is right for a command that has ended with `status`. After a stop, an exit code of 0 is no success. */
 static bool is_true(uint32_t outcome, int status)
 {
-	const bool signalled = outcome == OUTCOME_SIGNAL + SIGTERM;
+	const bool signalled = outcome == OUTCOME_SIGNAL + (uint32_t)seen.stop_signal;
 
 	if (status == 0 && (seen.stopped || (seen.stopped_late && signalled)))
 		return signalled;
@@ -234,6 +252,9 @@ void judge_moment(void)
 	const int64_t slack_ms = world.plan.holding == BY_SUBLEASE ? 2 * world.plan.lag_ms : 0;
 	const int64_t ms = world.now_ms + slack_ms + 1;
 
+	/* By now guard has seen that the command ignores the signal, so its success stands. */
+	if (seen.ignored_ms && world.now_ms > seen.ignored_ms + 1 && is_alive(COMMAND))
+		seen.stopped_late = false;
 	delay_judge();
 	survival_judge();
 	demand(!seen.owed_ms || world.now_ms <= seen.owed_ms + EARLY_MS,

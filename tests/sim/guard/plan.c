@@ -227,7 +227,10 @@ static void incident_begin(const struct incident *incident)
 			lock_is_free() ? service.expiry_ms : world.now_ms + service.ttl_ms;
 		break;
 	case FAULT_TERM: term_send(); break;
-	case FAULT_CTRL_C: group_signal(SIGINT); break;
+	case FAULT_CTRL_C:
+		judge_ctrl_c();
+		group_signal(SIGINT);
+		break;
 	case FAULT_CTRL_Z: group_signal(SIGTSTP); break;
 	case FAULT_STOP: process_stop(incident->victim, true); break;
 	case FAULT_KILL: process_end(incident->victim, SIGKILL); break;

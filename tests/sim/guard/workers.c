@@ -1,9 +1,10 @@
 /* Simulates the job, which is a command and perhaps a child that may outlast it. This file replaces guard's job.c,
- * child.c and relay.c. */
+ * child.c, keyboard.c and relay.c. */
 #include <errno.h>
 #include <sys/wait.h>
 
 #include "commands/guard/child.h"
+#include "commands/guard/keyboard.h"
 #include "commands/guard/relay.h"
 #include "world.h"
 
@@ -232,6 +233,27 @@ size_t job_children(const struct job *unused)
 bool job_has_ended(const struct job *own)
 {
 	return own->spared.count && job_children(own) == 0;
+}
+
+bool command_is_deaf(void)
+{
+	return world.plan.work[COMMAND].deaf && !world.plan.sudo;
+}
+
+bool job_command_ignores(const struct job *it, int sig)
+{
+	return command_is_deaf() && job.started && is_alive(COMMAND);
+}
+
+struct keyboard keyboard_find(void)
+{
+	return (struct keyboard){};
+}
+
+/* Only Ctrl-C sends SIGINT here. */
+bool keyboard_has_sent(const struct keyboard *keyboard, const struct signalfd_siginfo *info)
+{
+	return info->ssi_signo == SIGINT;
 }
 
 bool job_may_have_sent(pid_t pid, uid_t uid)

@@ -210,6 +210,9 @@ int64_t workers_run(void);
 /* Returns true if the command has finished its work by itself, even if workers_run() has yet to end it. */
 bool command_is_done(void);
 
+/* Returns true if the command itself ignores SIGTERM once it has started. */
+bool command_is_deaf(void);
+
 /* Sends a signal to guard's process group, as a terminal does. */
 void group_signal(int sig);
 
@@ -275,8 +278,9 @@ void judge_rest(void);
  * that. */
 void judge_start(void);
 
-/* Records that the SIGTERM of FAULT_TERM is being sent. */
+/* Record that the signal of FAULT_TERM or FAULT_CTRL_C is being sent. */
 void judge_term(void);
+void judge_ctrl_c(void);
 
 /* Checks that guard had a reason to end the job with `sig`, which is SIGTERM or SIGKILL. Forwarded signals are not
  * checked. */

@@ -69,7 +69,8 @@ struct order {
 	/* True if guard's exit will end its container, and so kill the rest of the job. It is valid only if `sig` is
 	 * 0. */
 	bool last;
-	/* The signal is a SIGTERM from outside the job, and guard was not started with it ignored. */
+	/* The signal tells the job to stop: it is a SIGTERM from outside the job, or Ctrl-C or a hangup for a job with
+	 * --overdue-after. It is false if guard was started with that signal ignored. */
 	bool terminates;
 };
 
@@ -101,8 +102,10 @@ struct report {
 	bool stays;
 	/* For REPORT_ENDED: SIGINT reached guard's process group, as after Ctrl-C, and killed the command. */
 	bool interrupted;
-	/* For REPORT_ENDED: the warden knows that the job was told to stop, see warden::terminated. */
-	bool terminated;
+	/* For REPORT_ENDED: the signal that has told the job to stop, or 0; and how many orders with order::terminates the warden
+	 * had got by then. */
+	int terminated;
+	unsigned heard;
 	bool unstarted; /* for REPORT_ENDED: the command could not be started */
 	bool stuck;     /* for REPORT_ENDED: the daemon does not answer */
 };

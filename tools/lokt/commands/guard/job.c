@@ -14,6 +14,7 @@
 #include "base/duration.h"
 #include "client/proc/process.h"
 #include "client/mount/timed_call.h"
+#include "fs/os/procfs.h"
 
 /* Returns the children of the caller that belong to the job, zombies too. */
 static struct family job_roots(const struct job *job)
@@ -250,6 +251,15 @@ size_t job_children(const struct job *job)
 
 	free(roots.all);
 	return roots.count;
+}
+
+bool job_command_ignores(const struct job *job, int sig)
+{
+	struct stat_line stat;
+
+	/* After `unshare --pid` without a new /proc, that number may be another process there. */
+	return job->command && procfs_stat(job->command, &stat, procfs_read) &&
+		stat.parent == process_self() && (stat.ignored & 1U << (sig - 1));
 }
 
 bool job_may_have_sent(pid_t pid, uid_t uid)

@@ -69,6 +69,9 @@ struct survivors job_running(const struct job *job, pid_t except);
  * job has ended: every process of the job descends from such a child, and no child vanishes until the caller reaps it. */
 size_t job_children(const struct job *job);
 
+/* Returns true if /proc shows that the command runs, and ignores a signal. */
+bool job_command_ignores(const struct job *job, int sig);
+
 /* Returns true if the sender of a signal may belong to the job, as after `kill 0`. `pid` and `uid` are from the signal's
  * siginfo_t. A sender of the caller's uid that is gone already counts as one of the job, because a subshell usually ends right
  * after its `kill 0`. The exception is the leader of the caller's process group, such as a timeout(1) that has ended with

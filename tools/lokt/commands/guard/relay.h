@@ -38,7 +38,8 @@ enum recipient {
 struct delivery {
 	struct signal_receipt receipt;
 	unsigned recipients;
-	bool late; /* the signal arrived after the command had ended */
+	bool late;       /* the signal arrived after the command had ended */
+	bool terminates; /* as order::terminates */
 	enum reach reach;
 };
 

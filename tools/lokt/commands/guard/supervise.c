@@ -20,6 +20,7 @@
 #include "client/proc/process.h"
 #include "core/base/outcome.h"
 #include "courier.h"
+#include "keyboard.h"
 #include "report.h"
 #include "client/mount/request.h"
 #include "client/mount/timed_call.h"
@@ -36,14 +37,32 @@ struct supervisor {
 	struct job job; /* counts only after the warden's death */
 	pid_t warden;
 	int channel, signals;
-	int stop;        /* the signal that stops guard once the job has stopped; 0: none */
-	bool hurried;    /* guard has had a signal that asks it to end */
-	bool terminated; /* guard has sent an order with order::terminates */
+	int stop;     /* the signal that stops guard once the job has stopped; 0: none */
+	bool hurried; /* guard has had a signal that asks it to end */
+	/* How many orders with order::terminates guard has sent, and the signal of the last one. */
+	unsigned terminations;
+	int terminated;
+	struct keyboard keyboard; /* only for a job with --overdue-after */
 };
 
 static void order_send(const struct supervisor *supervisor, struct order order)
 {
 	send(supervisor->channel, &order, sizeof(order), MSG_NOSIGNAL);
+}
+
+/* Returns the value for order::terminates. Many programs reload after SIGHUP, and an interactive one goes on after Ctrl-C. So those
+ * signals count only if they come from the terminal, and the job is watched. */
+static bool signal_terminates(
+	const struct supervisor *supervisor, const struct signalfd_siginfo *info)
+{
+	const int sig = (int)info->ssi_signo;
+
+	if (!signal_is_fatal(sig))
+		return false;
+	if (sig == SIGTERM)
+		return !job_may_have_sent((pid_t)info->ssi_pid, info->ssi_uid);
+	return supervisor->duty->request->overdue_ms &&
+		keyboard_has_sent(&supervisor->keyboard, info);
 }
 
 static void signals_pass(struct supervisor *supervisor)
@@ -58,10 +77,12 @@ static void signals_pass(struct supervisor *supervisor)
 		if ((pid_t)info.ssi_pid ==
 			getpid()) /* SIGPIPE, after a message that nobody reads */
 			continue;
-		const bool terminates = sig == SIGTERM && signal_is_fatal(sig) &&
-			!job_may_have_sent((pid_t)info.ssi_pid, info.ssi_uid);
+		const bool terminates = signal_terminates(supervisor, &info);
 
-		supervisor->terminated |= terminates;
+		if (terminates) {
+			supervisor->terminations++;
+			supervisor->terminated = sig;
+		}
 		supervisor->hurried |= signal_asks_to_end(sig);
 		if (sig == SIGTSTP || sig == SIGTTIN || sig == SIGTTOU)
 			supervisor->stop = sig;
@@ -204,15 +225,21 @@ static char *clean_exit_report(const void *context)
 	return strdup("");
 }
 
-/* Handles a command that has answered SIGTERM with 0. The warden reports that signal as the outcome, even if it learns of it
- * only after it has sent `end`.
+/* Handles a command that has exited with 0, in case it was told to stop. The warden then reports that signal as the outcome, even
+ * if it learns of it only after it has sent `end`.
  *
  * A service ends like this at each restart, which must raise no alert. So guard has the exit code 0 logged first, and the daemon
  * then leaves the hold out of lokt_jobs_failed_total. A job with --overdue-after is no service, and is counted. */
-static void clean_exit_note(const struct duty *duty, struct report *end)
+static void clean_exit_note(const struct supervisor *supervisor, struct report *end)
 {
+	const struct duty *duty = supervisor->duty;
+
+	if (!end->terminated && end->heard < supervisor->terminations)
+		end->terminated = supervisor->terminated;
+	if (!end->terminated)
+		return;
 	if (end->outcome == OUTCOME_EXIT)
-		end->outcome = OUTCOME_SIGNAL + SIGTERM;
+		end->outcome = OUTCOME_SIGNAL + (uint32_t)end->terminated;
 	if (!duty->request->overdue_ms && !duty->reentered && !end->stuck)
 		free(timed_call_with(CLEAN_EXIT_MS, -1, clean_exit_report, duty));
 }
@@ -390,6 +417,8 @@ int supervise_run(struct duty *duty)
 	int err;
 
 	supervisor.duty = duty;
+	if (duty->request->overdue_ms)
+		supervisor.keyboard = keyboard_find();
 	duty->init = getpid() == 1;
 	if ((err = supervisor_start(&supervisor, watchdog, &prepared.launch))) {
 		say("cannot start %s: %s", duty->argv[0], strerror(err));
@@ -401,8 +430,8 @@ int supervise_run(struct duty *duty)
 	if (!reported)
 		end = (struct report){.kind = REPORT_ENDED, .code = job_take_over(&supervisor)};
 	tail.to = tail_size(); /* before the release, so the next run has not written yet */
-	if (end.code == CODE_OK && !end.unstarted && (end.terminated || supervisor.terminated))
-		clean_exit_note(duty, &end);
+	if (end.code == CODE_OK && !end.unstarted)
+		clean_exit_note(&supervisor, &end);
 	if (reported)
 		parted = warden_part(&supervisor, end.stays, watchdog->cluster);
 	if (duty->replicated)

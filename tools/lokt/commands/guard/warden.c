@@ -161,12 +161,20 @@ static int exit_code(const struct warden *warden)
 	return ended && warden->code == CODE_OK ? CODE_ERROR : warden->code;
 }
 
+/* Returns the signal that has told the job to stop, or 0. */
+static int stop_signal(const struct warden *warden)
+{
+	if (warden->terminated)
+		return warden->terminated;
+	return warden->doubts ? SIGTERM : 0;
+}
+
 static uint32_t outcome_of(const struct warden *warden)
 {
 	if (warden->signal && !warden->overtime)
 		return OUTCOME_SIGNAL + (uint32_t)warden->signal;
-	if (warden->terminated && exit_code(warden) == CODE_OK)
-		return OUTCOME_SIGNAL + SIGTERM;
+	if (stop_signal(warden) && exit_code(warden) == CODE_OK)
+		return OUTCOME_SIGNAL + (uint32_t)stop_signal(warden);
 	return OUTCOME_EXIT + (uint32_t)exit_code(warden);
 }
 
@@ -296,7 +304,8 @@ static void guard_dismiss(struct warden *warden, bool over, struct warden_effect
 		TELL(fx, REPORT_ENDED, .code = exit_code(warden), .stays = warden->stays,
 			.outcome = warden->outcome,
 			.interrupted = warden->signal == SIGINT && warden->interrupted,
-			.terminated = warden->terminated, .stuck = warden->verdict.stuck);
+			.terminated = stop_signal(warden), .heard = warden->heard,
+			.stuck = warden->verdict.stuck);
 		phase_set(&warden->guard, GUARD_KNOWS);
 	}
 	if (over) {
@@ -350,11 +359,10 @@ bool signal_asks_to_end(int sig)
 	return sig == SIGTERM || sig == SIGINT || sig == SIGHUP || sig == SIGQUIT || sig == SIGPIPE;
 }
 
-/* Records that the job was told to stop. If the warden has sent a success already, it sends the corrected outcome. */
-static void termination_note(struct warden *warden, struct warden_effects *fx)
+/* If the job was told to stop after the warden has sent a success, sends the corrected outcome. */
+static void success_correct(struct warden *warden, struct warden_effects *fx)
 {
-	warden->terminated = true;
-	if (warden->outcome != OUTCOME_EXIT)
+	if (warden->outcome != OUTCOME_EXIT || !stop_signal(warden))
 		return;
 	warden->outcome = OUTCOME_NONE;
 	outcome_report(warden, fx);
@@ -366,14 +374,35 @@ static void signal_note(
 	struct warden *warden, const struct warden_event *event, struct warden_effects *fx)
 {
 	const struct delivery *signal = &event->signal;
+	const int sig = signal->receipt.sig;
 
 	if (!event->fatal || (signal->late && signal->recipients != RECIPIENT_GUARD))
 		return;
 	warden->cut_short = true;
+	warden->heard += signal->terminates;
+	if (sig == SIGTERM && signal->terminates)
+		warden->doubts++;
 	/* The warden is in a session of its own, so the job's `kill 0` never reaches it. */
-	if (event->terminates ||
-		(signal->receipt.sig == SIGTERM && signal->recipients == RECIPIENT_WARDEN))
-		termination_note(warden, fx);
+	else if (sig == SIGTERM && signal->recipients == RECIPIENT_WARDEN)
+		warden->terminated = sig;
+	else if (signal->terminates && !(sig == SIGHUP && event->ignored)) /* as under nohup(1) */
+		warden->terminated = sig;
+	success_correct(warden, fx);
+}
+
+/* Decides whether a SIGTERM has told the job to stop, now that its reach is known. */
+static void reach_note(struct warden *warden, const struct warden_event *event)
+{
+	const struct delivery *signal = &event->signal;
+	const bool alone = signal->reach == REACH_NONE;
+
+	warden->doubts -= signal->terminates;
+	/* The command has not had this signal yet, so no handler of its own has begun to ignore it. */
+	if (alone && event->ignored)
+		return;
+	/* A SIGTERM to guard alone is no `kill 0`, so it counts whoever has sent it. */
+	if (signal->terminates || (alone && !signal->late && warden->command < COMMAND_IN_DOUBT))
+		warden->terminated = SIGTERM;
 }
 
 /* Forwards a signal to the processes that have not received it. A signal to stop or continue goes to the whole job, and
@@ -388,6 +417,8 @@ static void signal_pass(
 		? signal_asks_to_end(sig)
 		: event->fatal && warden->kill_ms != NEVER;
 
+	if (sig == SIGTERM && event->fatal)
+		reach_note(warden, event);
 	if (signal->recipients == RECIPIENT_COMMAND) {
 		warden->interrupted |= signal->reach != REACH_NONE;
 		phase_set(&warden->command, COMMAND_ENDED);
@@ -401,10 +432,6 @@ static void signal_pass(
 	} else if (!signal->late) {
 		if (sig == SIGINT)
 			warden->interrupted = signal->reach != REACH_NONE;
-		/* A SIGTERM to guard alone is no `kill 0`, so it counts whoever has sent it. */
-		if (sig == SIGTERM && event->fatal && signal->reach == REACH_NONE &&
-			warden->command < COMMAND_IN_DOUBT)
-			termination_note(warden, fx);
 		EMIT(fx, DO_FORWARD, .sig = sig, .reach = signal->reach);
 	} else if (ends) {
 		bystanders_spare(warden, fx);

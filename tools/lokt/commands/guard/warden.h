@@ -69,9 +69,11 @@ struct warden {
 	bool interrupted; /* the last SIGINT reached the command's process group, as Ctrl-C does */
 	bool last;        /* guard's exit will end the container, and with it the job */
 	bool stays;       /* guard was told that the job outlives its command */
-	/* The job was told to stop with SIGTERM, so an exit code of 0 is recorded as that signal. SIGHUP and SIGINT do not
-	 * count, because many programs reload after the first, and go on after the second. */
-	bool terminated;
+	/* The signal that has told the job to stop, or 0. An exit code of 0 is recorded as that signal. */
+	int terminated;
+	/* `heard` counts the orders with order::terminates. `doubts` counts the SIGTERMs among them whose reach is not known yet.
+	 * Each of those has told the job to stop, unless it turns out that only guard got it, and that the command ignores it. */
+	unsigned heard, doubts;
 	/* The job's outcome, once the warden has queued it for the daemon. OUTCOME_NONE before that, or if a corrected
 	 * outcome must be sent. */
 	uint32_t outcome;
@@ -96,11 +98,11 @@ struct warden {
 
 struct warden_event {
 	enum {
-		/* Guard or the warden has received a signal, or SIGINT has killed the command. The members `signal` and
-		 * `fatal` describe the signal. */
+		/* Guard or the warden has received a signal, or SIGINT has killed the command. The members `signal`,
+		 * `fatal` and `ignored` describe the signal. */
 		ON_SIGNAL,
 		/* The warden now knows which processes of the job also received a signal, so it can forward the signal to
-		 * the others. The members `signal` and `fatal` describe the signal. */
+		 * the others. The members `signal`, `fatal` and `ignored` describe the signal. */
 		ON_REACH,
 		/* The command has stopped, continued or ended. The member `status` is from waitpid(2). */
 		ON_COMMAND,
@@ -124,7 +126,7 @@ struct warden_event {
 	struct delivery signal;
 	/* True if the signal asks a process to end, as SIGTERM does, and guard was not started with that signal ignored. */
 	bool fatal;
-	bool terminates; /* for ON_SIGNAL: as order::terminates */
+	bool ignored; /* for a fatal signal: the command runs, and ignores it */
 	int status;
 	bool last, found, childless;
 	/* `ended` is true if the warden's remaining children are all outside the job, see job_has_ended(). `releasing` is

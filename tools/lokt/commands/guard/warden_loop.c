@@ -267,15 +267,25 @@ bool signal_is_fatal(int sig)
 		action.sa_handler != SIG_IGN;
 }
 
+/* Completes an ON_SIGNAL or ON_REACH, and steps it. */
+static void signal_step(struct loop *loop, struct warden_event event)
+{
+	const int sig = event.signal.receipt.sig;
+
+	event.fatal = signal_is_fatal(sig);
+	event.ignored = event.fatal && job_command_ignores(&loop->job, sig);
+	step(loop, &event);
+}
+
 static void signal_hear(struct loop *loop, struct order order, enum recipient recipient)
 {
 	const struct delivery signal = {
 		.receipt = {order.sig, order.sender, boot_ms(), order.delayed},
 		.recipients = recipient,
-		.late = !loop->job.command};
+		.late = !loop->job.command,
+		.terminates = order.terminates};
 
-	STEP(loop, ON_SIGNAL, .signal = signal, .fatal = signal_is_fatal(order.sig),
-		.terminates = order.terminates);
+	signal_step(loop, (struct warden_event){.kind = ON_SIGNAL, .signal = signal});
 	relay_hear(&loop->relay, &signal);
 }
 
@@ -332,8 +342,7 @@ static void signals_read(struct loop *loop)
 				RECIPIENT_WARDEN);
 	children_reap(loop);
 	while (relay_next(&loop->relay, &signal))
-		STEP(loop, ON_REACH, .signal = signal,
-			.fatal = signal_is_fatal(signal.receipt.sig));
+		signal_step(loop, (struct warden_event){.kind = ON_REACH, .signal = signal});
 	if (loop->warden.command == COMMAND_ENDED && loop->relay.witness &&
 		job_children(&(struct job){0}) <= 1) {
 		relay_stop(&loop->relay);

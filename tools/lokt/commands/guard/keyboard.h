@@ -1,0 +1,19 @@
+/* Tells Ctrl-C and a hangup of guard's terminal from a SIGINT or SIGHUP that somebody has sent with kill(1). */
+#ifndef TOOLS_KEYBOARD_H
+#define TOOLS_KEYBOARD_H
+
+#include <sys/signalfd.h>
+#include <sys/types.h>
+
+/* The shells that may pass a hangup on. Both are 0 if guard has no controlling terminal. */
+struct keyboard {
+	pid_t leader, parent;
+};
+
+/* Call it before the job starts. */
+struct keyboard keyboard_find(void);
+
+/* Returns true for Ctrl-C and for a hangup. */
+bool keyboard_has_sent(const struct keyboard *keyboard, const struct signalfd_siginfo *info);
+
+#endif
