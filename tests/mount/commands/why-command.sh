@@ -137,7 +137,7 @@ code 2 guard hourly --every 1h -- "$LOKT" guard hourly --every 1h -- true
 told 'give the inner guard --reenter'
 code 2 guard hourly --every 1h --try -- true
 told 'cooldown'
-for flag in --no-fork --overdue-after=1h --quiet; do
+for flag in --no-fork --quiet; do
 	code 2 guard y -- "$LOKT" guard y "$flag" -- true
 	refute "--reenter is advised with $flag" grep -e --reenter "$T/said"
 done

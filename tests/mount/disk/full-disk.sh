@@ -36,6 +36,7 @@ expect 'open EIO' "open:rw:$L/y"
 same "the reason" "locks/y: the mount cannot write its log (No space left on device); no locks are granted until it can" \
 	"$(cat "$M/why")"
 expect 'open EIO' "open:rw:$L/y@timeout=1s"
+code 1 why y --mount "$M"
 refute "a freeze" eval 'echo 1h >"$M/freezes/y"'
 check "not frozen" state_is y free
 # What has to outlive the machine is not said to be over while the log cannot say so.

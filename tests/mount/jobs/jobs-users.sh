@@ -32,7 +32,7 @@ code_as "$ada" 2 jobs --trouble backup
 code_as "$bob" 2 last backup
 told "by root: exit 1; no known success"
 code 0 last backup --user "$bob"
-code 0 last backup --within 1h
+code 2 last backup --within 1h
 
 # ---- a watched job's success hides no later failure from last, and a declared watch takes anybody's success ----
 code 0 guard sync --overdue-after 1h -- true

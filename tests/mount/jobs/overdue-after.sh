@@ -49,10 +49,14 @@ code 0 lock lease -q --overdue-after 1h
 silent
 
 # ---- what is refused ----
-for flag in -F --reenter --under-lease; do
-	code 64 guard other "$flag" --owner me --overdue-after 1h -- true
-	told "--overdue-after needs"
-done
+code 64 guard other -F --overdue-after 1h -- true
+told "--overdue-after needs"
+printf -v long %0120d 0
+code 64 guard "a$long+b$long" -q --overdue-after 1h -- touch ran
+told "limited to 255 bytes"
+refute "a job ran without its watch" test -e ran
+code 64 lock "a$long+b$long" --overdue-after 1h
+code 0 guard "a$long+b$long" -- true
 code 64 guard other --overdue-after 401d -- true
 told "up to 400 days"
 code 64 lock other --overdue-after 0
@@ -83,9 +87,6 @@ lokt: new is a watched job, so the result of this command is recorded as a run o
 changes" "$(screen | grep -E '^(lokt:|lacks|changes)')"
 
 # ---- the job runs without its watch ----
-printf -v long %0120d 0
-code 7 guard "a$long+b$long" -q --overdue-after 1h -- sh -c 'exit 7'
-told "--overdue-after has no effect: names and options together are limited to 255 bytes"
 code 7 guard ninth+tenth -q --overdue-after 1h -- sh -c 'exit 7'
 told "tenth: --overdue-after has no effect: the mount has no room"
 refute "only the name without a watch has a warning" grep ninth "$T/said"

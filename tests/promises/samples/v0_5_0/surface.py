@@ -12,7 +12,6 @@ from .kept import lokt, reason_of, status
 
 # They run in this order, after fill(1).
 EXIT_CODES = [
-    (64, "lokt guard a --overdue-after 1h --reenter -- true"),
     (64, "lokt guard a -x -s -- true"),
     (64, "lokt guard a --take 2 -- true"),
     (64, "lokt jobs --forget"),

@@ -64,7 +64,7 @@ static const char *state_style(const struct job_row *row)
 	switch (row->health) {
 	case HEALTH_OK: return GREEN;
 	case HEALTH_EXCUSED: return CYAN;
-	case HEALTH_FAILED: return YELLOW;
+	case HEALTH_FAILED: return job_row_is_stopped(row) ? DIM : YELLOW;
 	default: return DIM;
 	}
 }

@@ -2,6 +2,7 @@
 #include "rows.h"
 
 #include <assert.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -61,6 +62,12 @@ static struct job_row row_merge(const struct record *first, const struct record 
 	if (first->next != end && *row.runs)
 		row.runs += strlen(row.runs) - 1;
 	return row;
+}
+
+bool job_row_is_stopped(const struct job_row *row)
+{
+	return row->health == HEALTH_FAILED && !row->record->watched && !row->trouble &&
+		row->last->ending.signal == SIGTERM;
 }
 
 static int row_rank(const struct job_row *row)

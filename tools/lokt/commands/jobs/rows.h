@@ -83,6 +83,10 @@ bool job_row_owns(const struct job_row *row, const struct party *party);
  * day, or if a freeze or a declaration names exactly this lock. */
 bool job_row_is_current(const struct job_row *row);
 
+/* Returns true if the job is not watched, and signal 15 has ended its last run. A service ends like that at each restart, so people
+ * see "stopped" where programs get HEALTH_FAILED. */
+bool job_row_is_stopped(const struct job_row *row);
+
 /* Returns true if the row's last run ended at or after this time, in ms since 1970. */
 bool job_row_ran_since(const struct job_row *row, int64_t since_ms);
 

@@ -56,7 +56,10 @@ static const char *now_text(const struct job_row *row)
 {
 	const char *past = "";
 
-	if (row->health == HEALTH_FAILED && row->record->failures > 0)
+	if (job_row_is_stopped(row))
+		past = clauses(
+			str("signal 15, %s ago", since_text(row, row->ended_ms)), "not watched");
+	else if (row->health == HEALTH_FAILED && row->record->failures > 0)
 		past = clauses(failure_text(row), str_if(!row->record->watched, "not watched"));
 	else if (row->health == HEALTH_UNTOLD && row->record->watched && row->record->untold)
 		past = untold_clause(row);
@@ -87,6 +90,8 @@ static const char *state_text(const struct job_row *row)
 		return str_join(" ", "overdue", lateness_text(row));
 	if (row->lost)
 		return "lost";
+	if (job_row_is_stopped(row))
+		return "stopped";
 	if (row->health == HEALTH_UNTOLD)
 		return "no outcome";
 	return row->health == HEALTH_NONE ? "-" : health_word(row->health);

@@ -191,6 +191,25 @@ void health_check_add_watch(struct health_check *check, const struct job_summary
 	check->verdict = own;
 }
 
+static int badness(const struct verdict *verdict)
+{
+	if (verdict->code == CODE_HELD)
+		return 2;
+	return verdict->code != CODE_OK;
+}
+
+void health_check_merge(struct health_check *check, const struct health_check *other)
+{
+	const int worse = badness(other->verdict) - badness(check->verdict);
+	const uint64_t running = check->running + other->running;
+	const uint64_t abandoned = check->abandoned + other->abandoned;
+
+	if (worse > 0 || (worse == 0 && other->success_ms < check->success_ms))
+		*check = *other;
+	check->running = running;
+	check->abandoned = abandoned;
+}
+
 static void age_spell(struct text *text, const char *title, int64_t ended_ms, int64_t now_ms)
 {
 	char ago[CELL_TEXT];

@@ -16,6 +16,7 @@ struct verdict {
 /* What `lokt last` knows about the runs of one job. `last` and `success` have the token 0 if there is no such run. */
 struct health_check {
 	const char *name;
+	int64_t uid; /* the user whose runs count, or JOB_SUMMARY_ANYBODY */
 	bool logged; /* true if the name occurs at all in the audit log or status.json */
 	/* True if a success was read, and the grants of that run and of all later ones. Earlier lines add nothing then. */
 	bool settled;
@@ -62,6 +63,10 @@ void health_check_add_summary(struct health_check *check, const struct job_summa
 /* Makes the last run of one user's watched job (`summary`) decide the verdict, if it ended worse than the last run under
  * the name. Otherwise another user's later success would hide it. `check` must have a verdict on a last run. */
 void health_check_add_watch(struct health_check *check, const struct job_summary *summary);
+
+/* Merges `other`, a check of the same name for another user, into `check`. The worse verdict counts, and of two equal ones that
+ * with the older success. */
+void health_check_merge(struct health_check *check, const struct health_check *other);
 
 /* Appends the verdicts of `count` jobs to `text`, as one readable line for each job. */
 void health_check_spell(

@@ -263,6 +263,14 @@ static bool row_has_news(const struct job_row *row)
 	return used || row->freeze || row->acked || row->health == HEALTH_FAILED;
 }
 
+/* Returns the class of a row in style.css. */
+static const char *row_class(const struct job_row *row)
+{
+	if (row->acked)
+		return "acked";
+	return job_row_is_stopped(row) ? "stopped" : health_word(row->health);
+}
+
 /* Prints one job's row of the table, without a timeline if `lane` is NULL. */
 static void row_put(struct markup *markup, const struct job_row *row, size_t index,
 	const struct lane *lane, size_t lane_bytes)
@@ -271,8 +279,8 @@ static void row_put(struct markup *markup, const struct job_row *row, size_t ind
 	const struct job_words words = job_words_of(row);
 
 	MARKUP(markup, row->trouble ? "trouble-row" : "row", {"index", numeral_of(index).text},
-		{"health", row->acked ? "acked" : health_word(row->health)}, {"title", words.title},
-		{"state", words.state}, {"last_ok", words.last_ok});
+		{"health", row_class(row)}, {"title", words.title}, {"state", words.state},
+		{"last_ok", words.last_ok});
 	if (lane)
 		lane_put(markup, lane, lane_bytes);
 	markup_put(markup, "notes", NULL);
