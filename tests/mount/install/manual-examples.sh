@@ -21,7 +21,7 @@ example() {
 	same "the exit code of '$line'" "${2:-0}" $?
 	echo "$line" >>tried
 }
-"$MANUAL" code lokt.1 EXAMPLES | sed -n 's/^\$ //p' >lines
+"$MANUAL" code lokt.1 EXAMPLES | sed -n 's/^\$ //p' | sed '/test\.sh$/{N; s/\n/; /}' >lines
 
 hold rival backup
 example ./backup.sh 2
@@ -47,10 +47,13 @@ example ./deploy.sh
 check "the deploy ran under its branch's lock" grep -q feature-login- deploy.saw
 
 example 'lokt lock staging'
-example ./test.sh
+echo 'test -e passes' >>test.sh
+example ./test.sh 1
 check "the step ran under the lease" grep -q ci-41 test.saw
 code 0 exists staging
-example 'unlock staging'
+: >passes
+example ./test.sh
+code 3 exists staging
 code 0 last staging
 
 example 'lokt freeze'
