@@ -16,11 +16,9 @@ static enum err name_read(const char *text, size_t len, struct spec *spec)
 	return OK;
 }
 
-/* Reads the name of a file in freezes/, without its user, into spec::names. */
-static enum err freeze_name_read(const char *text, struct spec *spec)
+/* Reads a key of a freeze, or the escaped path of a file, into spec::names. */
+static enum err freeze_name_read(const char *text, size_t len, struct spec *spec)
 {
-	const size_t len = user_suffix_cut(text, &(uint32_t){0});
-
 	if (len > SPEC_MAX)
 		return ERR_TOO_LONG;
 	*(char *)mempcpy(spec->names, text, len) = '\0';
@@ -29,13 +27,20 @@ static enum err freeze_name_read(const char *text, struct spec *spec)
 	return name_read(text, len, spec);
 }
 
-uint32_t name_freezer(uint64_t dir, const char *file)
+uint32_t name_freezer(const struct daemon *daemon, uint64_t dir, const char *file)
 {
+	struct spec cut, whole;
 	uint32_t uid = UINT32_MAX;
+	const size_t len = dir == INODE_FREEZES ? user_suffix_cut(file, &uid) : 0;
 
-	if (dir == INODE_FREEZES)
-		user_suffix_cut(file, &uid);
-	return uid == UINT32_MAX ? 0 : uid + 1;
+	if (uid == UINT32_MAX || freeze_name_read(file, len, &cut) != OK)
+		return 0;
+	/* The name of a file may itself end like that. */
+	if (freeze_name_read(file, strlen(file), &whole) == OK &&
+		(freeze_named(daemon->host.engine, whole.names) ||
+			!name_has_freezer(daemon, cut.names, uid + 1)))
+		return 0;
+	return uid + 1;
 }
 
 enum err name_accept(
@@ -52,7 +57,12 @@ enum err name_accept(
 		return err == OK || path_grant_parse(text, len, spec) == OK ? OK : err;
 	case INODE_LEASES: return lease_parse(text, len, spec);
 	case INODE_JOBS: return job_key_parse(text, &(struct job_key){0});
-	case INODE_FREEZES: err = freeze_name_read(text, spec); break;
+	case INODE_FREEZES:
+		err = freeze_name_read(text,
+			name_freezer(daemon, dir, text) ? user_suffix_cut(text, &(uint32_t){0})
+							: len,
+			spec);
+		break;
 	case INODE_STATUS:
 		if (strcmp(text, STATUS_MOUNT STATUS_SUFFIX) == 0) {
 			*name = STATUS_MOUNT;

@@ -17,7 +17,7 @@ bool name_exists(const struct daemon *daemon, uint64_t dir, const char *name);
 
 /* Returns 1 + N for freezes/NAME@uid=N, and 0 for any other file. That is a second name for freezes/NAME while the freeze is of the
  * user N, so name_accept() cuts the user off. */
-uint32_t name_freezer(uint64_t dir, const char *file);
+uint32_t name_freezer(const struct daemon *daemon, uint64_t dir, const char *file);
 
 /* Returns true if `freezer`, from name_freezer(), is 0 or is the user of the freeze `name`. */
 bool name_has_freezer(const struct daemon *daemon, const char *name, uint32_t freezer);

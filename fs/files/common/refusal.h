@@ -84,7 +84,7 @@ struct refusal {
 	bool lost;
 	int32_t lost_by;
 	bool rival; /* another script has taken the lease; see scripts.h */
-	/* In freezes/: the user of the freeze that was in the way, and whether the sender may lift it only by naming that user. */
+	/* For a removal in freezes/: the user of the freeze that was in the way, and whether the sender may lift it only by naming that user. */
 	uint32_t freezer;
 	bool overrules;
 	own_finder *find_own; /* as in struct asked */

@@ -10,7 +10,7 @@
 #include "core/base/tree.h"
 #include "fs/carry/carry.h"
 
-#define SCRIPT_NOTES_SPARE 1024
+#define SCRIPT_NOTES_SPARE 4096
 #define SCRIPT_NOTES_MAX 8192
 
 struct daemon;

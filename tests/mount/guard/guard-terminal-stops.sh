@@ -18,11 +18,12 @@ exit 0
 END
 chmod +x calm
 
-# typed NAME WORDS: a person types `lokt guard NAME WORDS` into a shell in a new terminal.
+# typed NAME WORDS: a person types `lokt guard NAME WORDS` into a shell in a new terminal. The variables `before` and `wrapper` may
+# have an earlier line, and a command that runs guard.
 typed() {
 	tm kill-session -t show 2>/dev/null
 	tm new-session -d -s show -c "$T" env --default-signal bash --norc || fail "no terminal"
-	press "LOKT_MOUNT=$M $LOKT guard $1 $2" Enter
+	press "${before-}" Enter "LOKT_MOUNT=$M ${wrapper-} $LOKT guard $1 $2" Enter
 	works "$1"
 }
 
@@ -45,6 +46,19 @@ finishes unwatched "[0,null]"
 typed closed "--overdue-after 1h -- ./calm closed"
 tm kill-session -t show
 finishes closed "[null,1]"
+
+# The trap begins by ignoring further signals. The job has run for a while by then.
+sed "s/^trap '/&trap \"\" HUP; /; s/^echo/sleep 1; &/" calm >wary && chmod +x wary
+typed wary "--overdue-after 1h -- ./wary wary"
+tm kill-session -t show
+finishes wary "[null,1]"
+
+# A second shell passes the hangup on, to a script in the background.
+# shellcheck disable=SC2016 # for that script
+printf '%s\n' '#!/bin/sh' '"$@"' 'exit $?' >wrap && chmod +x wrap
+before="bash --norc" wrapper=./wrap typed nested "--overdue-after 1h -- ./calm nested & wait"
+tm kill-session -t show
+finishes nested "[null,1]"
 
 typed reloaded "--overdue-after 1h -- ./calm reloaded &"
 press 'kill -HUP $!' Enter

@@ -149,7 +149,7 @@ lib_as=(setsid env --default-signal)
 for case in '+:[0,null]' '-:[null,15]'; do
 	name=ignores${case%%:*}
 	name=${name/+}
-	guard "$name" -- env --ignore-signal=TERM ./polite "$name"
+	guard "$name" -- "$LOKT" guard "$name" --reenter -- env --ignore-signal=TERM ./polite "$name"
 	kill -TERM -- "${case%%:*}${guards[$name]}"
 	# Guard passes its signals on in order.
 	wait_until 5 eval 'grep -Eq "^ShdPnd:\s+0+$" "/proc/${guards[$name]}/status"' || fail "guard does not read the signal"

@@ -21,7 +21,7 @@ example() {
 	same "the exit code of '$line'" "${2:-0}" $?
 	echo "$line" >>tried
 }
-"$MANUAL" code lokt.1 EXAMPLES | sed -n 's/^\$ //p' | sed '/test\.sh$/{N; s/\n/; /}' >lines
+"$MANUAL" code lokt.1 EXAMPLES | sed -n 's/^\$ //p' | sed '/^lokt renew/{N; N; s/\n/; /g}' >lines
 
 hold rival backup
 example ./backup.sh 2

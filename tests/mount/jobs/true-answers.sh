@@ -27,6 +27,9 @@ code 2 last backup other --within 1h --json
 same "the verdicts" "overdue ok" "$(jq -r '[.names[].verdict] | join(" ")' said)"
 runs "$bob" true
 code 0 last backup --within 1h
+code 0 guard backup -- setpriv --reuid "$carol" "$T/bin/lokt" guard backup --try -E 0 --overdue-after 1h -- true
+code 3 last backup --within 1h
+told "no ended run by $carol"
 runs "$carol" false
 code 0 declare backup --everyone --overdue-after 1h
 code 0 last backup --within 1h

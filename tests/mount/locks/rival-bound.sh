@@ -23,6 +23,8 @@ releases() {
 
 keep "$bob" bob 'echo 1h >"$M/leases/bob"'
 keep "$ada" oldest 'echo 1h >"$M/leases/oldest"'
+keep "$ada" short 'for i in {1..9000}; do echo 1ms >"$M/leases/short$i"; done'
+refute "the rival after many leases that have ended" releases "$ada" oldest
 keep "$ada" first 'for i in {1..4000}; do : >"$M/leases/a$i"; done'
 lokt_die
 keep "$ada" second 'for i in {1..4200}; do : >"$M/leases/b$i"; done'

@@ -128,7 +128,7 @@ keeper_ends
 # ---- other leases do not end the protection, whether they have ended or last ----
 keep 'lokt lock x' 'lokt unlock x'
 step 4 'lokt lock x -q
-	for i in {1..1500}; do echo 1ms >"$M/leases/short$i"; done
+	for i in {1..300}; do echo 1ms >"$M/leases/short$i"; done
 	for i in {1..300}; do echo 10m >"$M/leases/long$i"; done
 	lokt unlock x'
 keeper_ends

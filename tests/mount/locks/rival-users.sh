@@ -69,3 +69,12 @@ expect_as "$bob" 'unlink EPERM' "unlink:$M/freezes/own@uid=$ada"
 check "the same account needs no flag" as "$ada" rm "$M/freezes/own"
 frozen_by_ada @label=mine
 code 0 unfreeze own --label mine
+
+# ---- a path, whose own name may end like a user ----
+check "ada's freeze of a path" as "$ada" flock "$M/run/file" sh -c "echo 1h >'$M/freezes/run%2Ffile'"
+expect 'unlink EPERM' "unlink:$M/freezes/run%2Ffile"
+advice=$(grep -o 'rm .*' "$M/why") || fail "why says: $(<"$M/why")"
+check "$advice" sh -c "cd '$M' && $advice"
+code 0 freeze run/file@uid=5 1h
+code 0 unfreeze run/file@uid=5
+same "the freezes" "x x@label=mine" "$(cd "$M/freezes" && echo *)"

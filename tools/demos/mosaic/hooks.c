@@ -13,6 +13,7 @@
 #include "base/duration.h"
 #include "client/freeze.h"
 #include "base/json.h"
+#include "base/moment.h"
 #include "mosaic/mosaic.h"
 #include "mosaic/paint/claims.h"
 #include "mosaic/paint/twophase.h"
@@ -60,12 +61,14 @@ static bool lock_freeze(struct run *run)
 
 	duration_spell(time, run->plan->freeze_ms);
 	if (err == EEXIST)
-		note(hooks, "The lock is already frozen for longer than %s.", time);
+		note(hooks, "The lock is already frozen for longer.");
 	else if (err)
 		note(hooks, "Cannot freeze the lock: %s", strerror(err));
 	else
 		note(hooks, "Frozen for %s. Press u to unfreeze.", time);
-	if (err == 0 && (!before_ms || before_ms == hooks->thaw_ms))
+	if (err == 0 && before_ms != hooks->thaw_ms)
+		hooks->earlier_ms = before_ms;
+	if (err == 0)
 		hooks->thaw_ms = freeze_find(run, &uid);
 	return err == 0;
 }
@@ -246,8 +249,13 @@ void hooks_key(struct run *run, char key)
 
 void hooks_finish(const struct run *run)
 {
+	const int64_t left_ms = run->hooks.earlier_ms - moment_now_ms();
 	int64_t uid;
 
-	if (run->hooks.thaw_ms && freeze_find(run, &uid) == run->hooks.thaw_ms)
+	if (!run->hooks.thaw_ms || freeze_find(run, &uid) != run->hooks.thaw_ms)
+		return;
+	if (left_ms > 0)
+		freeze_write(run->watch.mount, run->mosaic->name, left_ms);
+	else
 		freeze_lift(run->watch.mount, run->mosaic->name);
 }

@@ -14,6 +14,7 @@ struct hooks {
 	unsigned frozen_at;
 	/* When the freeze that this run has begun ends, in ms since 1970, or 0. It tells that freeze from anybody else's. */
 	int64_t thaw_ms;
+	int64_t earlier_ms; /* the end of the shorter freeze that it has replaced, or 0 */
 	int64_t killing_ms; /* since when it tries to kill a holder; 0: it does not */
 	bool asked;         /* the key k began that attempt */
 	pid_t killed;       /* the first holder that was killed; 0: none yet */
@@ -31,7 +32,8 @@ void hooks_tick(struct run *run);
 /* Does what a key asks for: f, u or k. For h, it explains that there is only one host. */
 void hooks_key(struct run *run, char key);
 
-/* Lifts the freeze that this run has begun, so that the next run does not begin frozen. */
+/* Lifts the freeze that this run has begun, so that the next run does not begin frozen. If it has replaced a freeze that would
+ * still last, it cuts it back to that one's end. */
 void hooks_finish(const struct run *run);
 
 #endif

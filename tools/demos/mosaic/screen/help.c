@@ -26,7 +26,7 @@ static const struct {
 	{"dark", "Hash chain broken: two workers wrote at once", TINT_BAD, false},
 	{"cross", "Painted more than once", TINT_BAD, false},
 	{"", "", TINT_PLAIN, false},
-	{"wait/try", "Tries that got the lock, unless frozen; p95 covers 95 %", TINT_QUIET, true},
+	{"wait/try", "Wait of each granted try that did not begin in a freeze", TINT_QUIET, true},
 	{"timeouts", "Waits that reached --timeout; the worker then tries again", TINT_QUIET, true},
 	{"impatient", "Timeouts of workers with a 100 ms limit", TINT_QUIET, true},
 	{"recovered", "Tiles repainted after a worker was killed or lost the lock", TINT_QUIET,

@@ -287,7 +287,7 @@ static void freeze(struct http_request *request)
 	else if (errno == EEXIST)
 		http_error(request, 409, "seconds",
 			"%s: it is already frozen for longer; to shorten that freeze, repeat its reason; "
-			"if it has none, first freeze the lock for as long again with a reason",
+			"if it has none, first run lokt freeze for as long again with a --reason",
 			what);
 	else if (errno == EINVAL && fd < 0)
 		field_refuse(request, "name", "printable text");

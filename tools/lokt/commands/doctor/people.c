@@ -161,7 +161,7 @@ void people_check(struct doctor *doctor)
 {
 	if (!doctor->status)
 		return;
-	mount_keepers_add(&doctor->mount, doctor->status->locks);
+	mount_keepers_add(&doctor->mount, doctor->status->locks, INT64_MAX);
 	holders_check(doctor);
 	freezes_check(doctor);
 	cooldowns_check(doctor);

@@ -256,10 +256,15 @@ size_t job_children(const struct job *job)
 bool job_command_ignores(const struct job *job, int sig)
 {
 	struct stat_line stat;
+	int64_t pid = job->command;
 
 	/* After `unshare --pid` without a new /proc, that number may be another process there. */
-	return job->command && procfs_stat(job->command, &stat, procfs_read) &&
-		stat.parent == process_self() && (stat.ignored & 1U << (sig - 1));
+	if (!pid || process_parent(pid) != process_self())
+		return false;
+	/* A nested guard only passes the signal on. */
+	for (int64_t inner; (inner = process_job(pid)) != pid;)
+		pid = inner;
+	return procfs_stat(pid, &stat, procfs_read) && (stat.ignored & 1U << (sig - 1));
 }
 
 bool job_may_have_sent(pid_t pid, uid_t uid)

@@ -5,9 +5,12 @@
 #include <sys/signalfd.h>
 #include <sys/types.h>
 
-/* The shells that may pass a hangup on. Both are 0 if guard has no controlling terminal. */
+#define KEYBOARD_SHELLS 16
+
+/* Guard's ancestors in its session, any of which may pass a hangup on. There are none if guard has no controlling terminal. */
 struct keyboard {
-	pid_t leader, parent;
+	pid_t shells[KEYBOARD_SHELLS];
+	int count;
 };
 
 /* Call it before the job starts. */

@@ -83,6 +83,8 @@ static void early_start(struct early *early, uint32_t outcome)
 
 /* ---- the loop ---- */
 
+#define SETTLE_MS 200 /* in which nohup(1), or the beginning of a script, has set its signals */
+
 #define STEP(loop, ...) step(loop, &(struct warden_event){.kind = __VA_ARGS__})
 
 struct loop {
@@ -97,6 +99,9 @@ struct loop {
 	const char *spec;            /* identifies the hold's descriptor, see job_has_lock() */
 	char marker[MARKER_TEXT];    /* the memfd that a nested guard --reenter has open */
 	bool childless;
+	/* When to look whether a watched job's command ignores SIGHUP, or NEVER; and whether that look has found that it does not. */
+	int64_t look_ms;
+	bool hears_hangup;
 };
 
 /* Sends a report to guard. If guard is gone, prints the report and writes it to the system log instead, except for
@@ -273,7 +278,9 @@ static void signal_step(struct loop *loop, struct warden_event event)
 	const int sig = event.signal.receipt.sig;
 
 	event.fatal = signal_is_fatal(sig);
-	event.ignored = event.fatal && job_command_ignores(&loop->job, sig);
+	/* A hangup has reached the command already, and its handler may have begun by ignoring further ones. */
+	event.ignored = event.fatal && !(sig == SIGHUP && loop->hears_hangup) &&
+		job_command_ignores(&loop->job, sig);
 	step(loop, &event);
 }
 
@@ -352,7 +359,7 @@ static void signals_read(struct loop *loop)
 
 static void loop_turn(struct loop *loop)
 {
-	const int64_t due_ms = warden_deadline(&loop->warden),
+	const int64_t due_ms = least(warden_deadline(&loop->warden), loop->look_ms),
 		      rest = least(due_ms - boot_ms(), 1000);
 	struct pollfd fds[] = {{loop->channel, POLLIN, 0}, {loop->signals, POLLIN, 0},
 		{loop->watchdog->news, POLLIN, 0}, {loop->relay.channel, POLLIN, 0},
@@ -363,6 +370,10 @@ static void loop_turn(struct loop *loop)
 	if (fds[0].revents)
 		orders_read(loop);
 	signals_read(loop);
+	if (boot_ms() >= loop->look_ms) {
+		loop->hears_hangup = !job_command_ignores(&loop->job, SIGHUP);
+		loop->look_ms = NEVER;
+	}
 	if (fds[2].revents)
 		eventfd_read(loop->watchdog->news, &count);
 	STEP(loop, ON_TIME, .childless = loop->childless);
@@ -411,6 +422,7 @@ _Noreturn void warden_run(const struct duty *duty, struct watchdog *watchdog,
 		.watchdog = watchdog,
 		.early = {.duty = duty, .watchdog = watchdog},
 		.channel = channel,
+		.look_ms = duty->request->overdue_ms ? boot_ms() + SETTLE_MS : NEVER,
 		.spec = duty->renewer.lease ? duty->renewer.link : spec,
 		.groups = {[REACH_NONE] = JOB_NO_GROUP,
 			[REACH_GROUP] = getpgrp(),

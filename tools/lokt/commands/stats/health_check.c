@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include "base/output.h"
+#include "base/user.h"
 #include "cell.h"
 #include "client/mount/label.h"
 #include "client/view/view.h"
@@ -244,6 +245,11 @@ void health_check_spell(
 			run_spell(text, "last run", &one->last, now_ms);
 			run_outcome(outcome, &one->last);
 			text_printf(text, ": %s", outcome);
+		} else if (one->watcher && one->verdict == &never) {
+			char user[USER_TEXT];
+
+			user_spell(user, one->uid);
+			text_printf(text, " by %s", user);
 		}
 		if (!one->success_ms)
 			text_put(text, "; no known success");

@@ -16,8 +16,9 @@ struct verdict {
 /* What `lokt last` knows about the runs of one job. `last` and `success` have the token 0 if there is no such run. */
 struct health_check {
 	const char *name;
-	int64_t uid; /* the user whose runs count, or JOB_SUMMARY_ANYBODY */
-	bool logged; /* true if the name occurs at all in the audit log or status.json */
+	int64_t uid;  /* the user whose runs count, or JOB_SUMMARY_ANYBODY */
+	bool watcher; /* that user was chosen for watching the name, and not by --user */
+	bool logged;  /* true if the name occurs at all in the audit log or status.json */
 	/* True if a success was read, and the grants of that run and of all later ones. Earlier lines add nothing then. */
 	bool settled;
 	struct run last, success; /* the last run that ended, and the last that succeeded */

@@ -116,7 +116,8 @@ static void status_take(struct top *top, const char *text)
 	struct mount_view *status = status_parse(text);
 
 	if (status) {
-		mount_keepers_add(top->mount, status->locks);
+		/* A mount that hangs must not hang the keys, so a lasting heir costs no request. */
+		mount_keepers_add(top->mount, status->locks, 1000);
 		next_runs_note(status);
 	}
 	if (status && rows_set(&top->rows, status, top->filter, top->order)) {
