@@ -14,10 +14,12 @@ while not os.path.exists("end"):
     time.sleep(0.001)' "$L/db" &
 : >reports
 for ((round = 0; round < 2000 && $(grep -c "pid $!" reports) < 60; round++)); do
-	"$LOKT" status db
-	"$LOKT" guard db --try -- true
-	((round % 3)) || "$LOKT" doctor
-done >>reports 2>&1
+	{
+		"$LOKT" status db
+		"$LOKT" guard db --try -- true
+		((round % 3)) || "$LOKT" doctor
+	} >>reports 2>&1
+done
 : >end
 wait $!
 check "a command has seen the holder" grep -q "pid $!" reports

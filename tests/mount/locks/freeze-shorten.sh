@@ -46,7 +46,7 @@ for case in plain: given:holidays run/file:; do
 	code 2 freeze "$name" 1h
 	advice=$(grep -o 'lokt freeze .*' said) || fail "no advice: $(<said)"
 	check "$advice" sh -ec "$advice"
-	same "the freezes of $name" 3600000 "$(cat "$M/freezes/${name/\//%2F}" | jq .ttl_ms)"
+	same "the freezes of $name" 3600000 "$(jq .ttl_ms "$M/freezes/${name/\//%2F}")"
 	same "the first step for $name" freeze "$(events . | jq -rs ".[$before].event")"
 done
 expect 'write EEXIST' "open:wr+trunc:$M/freezes/given" write:1s

@@ -129,8 +129,8 @@ script_kept() {
 	[[ $event != re* ]] || wanted=0
 	kept_out script
 	# shellcheck disable=SC2016 # for that shell
-	sh -c '"$0" lock script -q || "$0" unlock script; exit' "$LOKT" 2>said
-	same "the release by a refused script, which says $(<said)" $wanted $?
+	sh -c '"$0" lock script -q || "$0" unlock script; exit' "$LOKT"
+	same "the exit code of a refused script's release" $wanted $?
 }
 script_end() { job_end script; }
 
