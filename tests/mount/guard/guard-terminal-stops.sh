@@ -60,11 +60,17 @@ before="bash --norc" wrapper=./wrap typed nested "--overdue-after 1h -- ./calm n
 tm kill-session -t show
 finishes nested "[null,1]"
 
+wrapper="$LOKT guard outer --" typed inner "--overdue-after 1h -- ./calm inner"
+tm kill-session -t show
+finishes inner "[null,1]"
+
 typed reloaded "--overdue-after 1h -- ./calm reloaded &"
 press 'kill -HUP $!' Enter
 finishes reloaded "[0,null]"
 
-typed immune "--overdue-after 1h -- nohup ./calm immune"
+# The command comes to ignore SIGHUP only after a while.
+sed 's/^echo/sleep 1; &/' calm >late && chmod +x late
+typed immune "--overdue-after 1h -- sh -c 'sleep 0.5; exec nohup ./late immune'"
 pid=$(status immune .holder.pid)
 shell=$(ps -o sid= -p "$pid" | tr -d ' ')
 tm kill-session -t show

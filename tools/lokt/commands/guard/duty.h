@@ -52,7 +52,8 @@ struct duty {
 	bool reentered;
 	/* True if guard is PID 1. It then reaps orphans, and exits on SIGTERM even while it waits for the lock. */
 	bool init;
-	char **argv; /* the command to run, with its arguments */
+	bool may_hang_up; /* the job has --overdue-after, and a terminal */
+	char **argv;      /* the command to run, with its arguments */
 	/* True if guard must wait, after the job, until etcd confirms the release. That is so in a cluster, for a hold
 	 * that guard has taken itself and has not lost. */
 	bool replicated;

@@ -24,10 +24,12 @@ struct keyboard keyboard_find(void)
 
 	if (!has_terminal())
 		return keyboard;
-	for (pid_t pid = getppid();
-		pid > 0 && getsid(pid) == session && keyboard.count < KEYBOARD_SHELLS;
+	keyboard.shells[keyboard.count++] = session;
+	/* The warden of an outer guard is in a session of its own, but the ancestors above it are not. */
+	for (pid_t pid = getppid(); pid > 0 && pid != session && keyboard.count < KEYBOARD_SHELLS;
 		pid = (pid_t)process_parent(pid))
-		keyboard.shells[keyboard.count++] = pid;
+		if (getsid(pid) == session)
+			keyboard.shells[keyboard.count++] = pid;
 	return keyboard;
 }
 

@@ -7,7 +7,8 @@
 
 #define KEYBOARD_SHELLS 16
 
-/* Guard's ancestors in its session, any of which may pass a hangup on. There are none if guard has no controlling terminal. */
+/* The leader of guard's session and guard's ancestors in it, any of which may pass a hangup on. There are none if guard has no
+ * controlling terminal. */
 struct keyboard {
 	pid_t shells[KEYBOARD_SHELLS];
 	int count;

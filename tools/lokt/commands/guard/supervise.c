@@ -419,6 +419,7 @@ int supervise_run(struct duty *duty)
 	supervisor.duty = duty;
 	if (duty->request->overdue_ms)
 		supervisor.keyboard = keyboard_find();
+	duty->may_hang_up = supervisor.keyboard.count > 0;
 	duty->init = getpid() == 1;
 	if ((err = supervisor_start(&supervisor, watchdog, &prepared.launch))) {
 		say("cannot start %s: %s", duty->argv[0], strerror(err));

@@ -83,7 +83,7 @@ static void early_start(struct early *early, uint32_t outcome)
 
 /* ---- the loop ---- */
 
-#define SETTLE_MS 200 /* in which nohup(1), or the beginning of a script, has set its signals */
+#define LOOK_MS 200 /* between two looks at whether the command has begun to ignore SIGHUP */
 
 #define STEP(loop, ...) step(loop, &(struct warden_event){.kind = __VA_ARGS__})
 
@@ -99,7 +99,7 @@ struct loop {
 	const char *spec;            /* identifies the hold's descriptor, see job_has_lock() */
 	char marker[MARKER_TEXT];    /* the memfd that a nested guard --reenter has open */
 	bool childless;
-	/* When to look whether a watched job's command ignores SIGHUP, or NEVER; and whether that look has found that it does not. */
+	/* When to look whether the command ignores SIGHUP, or NEVER; and whether the last look has found that it does not. */
 	int64_t look_ms;
 	bool hears_hangup;
 };
@@ -372,7 +372,8 @@ static void loop_turn(struct loop *loop)
 	signals_read(loop);
 	if (boot_ms() >= loop->look_ms) {
 		loop->hears_hangup = !job_command_ignores(&loop->job, SIGHUP);
-		loop->look_ms = NEVER;
+		loop->look_ms =
+			loop->hears_hangup && loop->job.command ? boot_ms() + LOOK_MS : NEVER;
 	}
 	if (fds[2].revents)
 		eventfd_read(loop->watchdog->news, &count);
@@ -422,7 +423,7 @@ _Noreturn void warden_run(const struct duty *duty, struct watchdog *watchdog,
 		.watchdog = watchdog,
 		.early = {.duty = duty, .watchdog = watchdog},
 		.channel = channel,
-		.look_ms = duty->request->overdue_ms ? boot_ms() + SETTLE_MS : NEVER,
+		.look_ms = duty->may_hang_up ? boot_ms() + LOOK_MS : NEVER,
 		.spec = duty->renewer.lease ? duty->renewer.link : spec,
 		.groups = {[REACH_NONE] = JOB_NO_GROUP,
 			[REACH_GROUP] = getpgrp(),

@@ -116,7 +116,7 @@ static void status_take(struct top *top, const char *text)
 	struct mount_view *status = status_parse(text);
 
 	if (status) {
-		/* A mount that hangs must not hang the keys, so a lasting heir costs no request. */
+		/* A mount that hangs must not hang the keys, so only a young hold gets a second look. */
 		mount_keepers_add(top->mount, status->locks, 1000);
 		next_runs_note(status);
 	}
