@@ -174,7 +174,12 @@ gone "$S"
 is "it starts again" 0 $?
 kept "after a restart"
 
-rm -f "$M/freezes/@all"
+# thaw FILE: lifts that freeze, which may be another user's.
+thaw() {
+	rm "$M/freezes/$1@uid=$(stat -c %u "$M/freezes/$1")"
+}
+
+[ ! -e "$M/freezes/@all" ] || thaw @all
 line=$(exec 9<>"$M/locks/free@try" && head -n 1 <&9)
 token=$(member "$line" token)
 is "fencing tokens go on growing" yes "$( ((${token:-0} > highest)) && echo yes || echo "$token after $highest")"
@@ -208,7 +213,7 @@ while read -r kind name owner uid token _; do
 		is "label $owner can be lifted" 0 $? ;;
 	freeze)
 		[[ $name != */* ]] || { flock -n "$M/$name" true; is "$name is frozen" 1 $?; }
-		[ "$name" = @all ] || { rm "$M/freezes/${name//\//%2F}"; is "freeze $name can be lifted" 0 $?; } ;;
+		[ "$name" = @all ] || { thaw "${name//\//%2F}"; is "freeze $name can be lifted" 0 $?; } ;;
 	esac
 done <"$T/expected"
 while IFS= read -r file; do

@@ -19,7 +19,7 @@ sample_use() {
 # moved_on WHAT: the new rules work, and their lines are in a new file.
 moved_on() {
 	wait_until 10 eval '"$TRY" "open:rw:$L/new" | grep -q "^open EBUSY"' || fail "$1: the log stays unwritable"
-	check "$1: the sample's freeze is lifted" rm "$M/freezes/@all"
+	check "$1: the sample's freeze is lifted" rm "$M/freezes/@all@uid=0"
 	expect 'open OK' "open:rw:$L/new@slots=2,every=1h"
 	check "$1: the grant has a slot" happened '.name == "new" and .slot == 0'
 	lokt_stop
