@@ -41,7 +41,7 @@ code 0 lock a+b 1h --slots 4 --owner bob
 code 0 lock a+b 1h --slots 4 --take 2
 code 0 guard b --under-lease -n --slots 4 -- printenv LOKT_SLOT
 same "the lowest slot of the lease" 1 "$(<"$T/said")"
-code 2 guard a+b --under-lease -n --slots 4 --take 3 -- true
+code 64 guard a+b --under-lease -n --slots 4 --take 3 -- true
 
 # Two commands follow the TTL that the owner sets meanwhile, and never set it back.
 code 0 lock kept 1h

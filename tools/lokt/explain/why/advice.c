@@ -188,6 +188,10 @@ static void release_advise(struct advice *advice, const struct reasons *reasons)
 		force_advise(advice, does, name, holder->token);
 		return;
 	}
+	/* Any of a pool's holders would do, and it is not for Lokt to choose whose job dies. */
+	if (!own && reasons->status->nholders > 1 && named_is_pool(reasons->status) &&
+		!reasons_host_is_gone(reasons, &holder->by))
+		return;
 	stop_advise(advice, holder, &reasons->caller);
 	if (own)
 		does = "force-releases your own hold, if its process is stuck";

@@ -293,13 +293,25 @@ static bool is_above(const struct party *holder)
 	return token && strtoll(token, NULL, 10) == holder->token;
 }
 
+/* Does what slots_text() does, but leaves out a group's slots in other pools. */
+static const char *pool_slots_text(const struct lock_view *status, const struct party *holder)
+{
+	const struct lock_view *pool = named_pool(status);
+	const char *names = pool ? named_slots_text(holder, pool->name) : "";
+
+	if (*names)
+		return str("slot%s %s", strchr(names, ',') ? "s" : "", names);
+	return holder->pools ? "" : slots_text(holder);
+}
+
 static void holder_print(const struct reasons *reasons, const struct party *holder)
 {
 	const int64_t renewals = holder->renewals;
 	const bool has_process = holder->state != PARTY_LEASE;
 	const char *terms = str_join(", ",
 		str_if(renewals > 0, "renewed %" PRId64 " time%s", renewals, str_plural(renewals)),
-		str_if(holder->shared, "shared"), str_opt("in ", slots_text(holder)),
+		str_if(holder->shared, "shared"),
+		str_opt("in ", pool_slots_text(reasons->status, holder)),
 		str_opt("in the group ", group_text(holder)),
 		str_if(*holder->call, "with %s%s", holder->call,
 			str_opt(" on ", ranges_text(holder))),
@@ -345,18 +357,25 @@ static void cooldown_print(const struct cooldown_view *cooldown)
 static void list_print(const struct reasons *reasons, const struct party *first)
 {
 	const int count = view_count(first);
-	int shown = 0;
+	int seen = 0, shown = 0;
+	bool has_own = false;
 
 	view_each_in(party, first) {
-		if (shown++ == SHOWN)
-			break;
+		/* The caller's first place in the queue is shown, however far back it is. */
+		const bool own =
+			party->state == PARTY_WAITS && caller_runs(&reasons->caller, party);
+
+		if (seen++ >= SHOWN && (has_own || !own))
+			continue;
+		has_own |= own;
+		shown++;
 		if (party->state == PARTY_WAITS)
 			waiter_print(party, reasons->status->name);
 		else
 			holder_print(reasons, party);
 	}
-	if (count > SHOWN)
-		prose("          and %d more\n", count - SHOWN);
+	if (count > shown)
+		prose("          and %d more\n", count - shown);
 }
 
 static const char *age_text(const struct event *event)
