@@ -189,7 +189,7 @@ leader_find() {
 leader_find
 run "$leader" 'systemctl restart scheduler'
 leader_find "$leader"
-run e1 'lokt jobs | grep "^scheduler *failed"; lokt jobs --trouble'
+run e1 'lokt jobs | grep "^scheduler *stopped"; lokt jobs --trouble'
 
 run "$leader" 'kill -STOP "$(pgrep -x scheduler)"'
 leader_find "$leader"
