@@ -121,6 +121,8 @@ async function kinds(page) {
 		const remove = await lineOf(page, 'Break', row(kind));
 		await free(page, kind);
 		const pasted = paste(take);
+		// The page shows a lease a second before its answer, which waits for the job of the broken one to end.
+		if (kind === 'lease') await pasted;
 		await sees(page, row(kind), look);
 		const [, token] = (await page.textContent(row(kind))).match(/token (\d+)/);
 		assert.deepEqual(await paste(remove.replace(/token=\d+/, `token=${token}`)), [0, '']);
