@@ -49,6 +49,12 @@ static void a_freeze_is_shortened_only_knowingly(void)
 	CHECK(got(w, unfreezes(w, "root", "a"), OK));
 	CHECK(got(w, freezes(w, "alice", "a", "1h"), OK));
 	CHECK(got(w, unfreezes(w, "root", "a"), ERR_PERMISSION));
+	struct event lift = {
+		.kind = EVENT_UNFREEZE, .name = "a", .who.privileged = true, .freezer = 1 + 1002};
+
+	CHECK_EQUAL(accident_check(w->engine, &lift, 0, w->now.boot_ns), ERR_ABSENT);
+	lift.freezer = 1 + 1001;
+	CHECK_EQUAL(accident_check(w->engine, &lift, 0, w->now.boot_ns), OK);
 	CHECK(got(w, freezes(w, "root", "a", "3598s"), OK));
 	world_destroy(w);
 }

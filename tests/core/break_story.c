@@ -1,4 +1,8 @@
 /* Stories about breaking: taking away exactly the hold that was meant. */
+#include <string.h>
+
+#include "core/rules/hosts.h"
+#include "core/state/lull.h"
 #include "harness/story.h"
 
 static void a_token_names_the_grant(void)
@@ -182,6 +186,47 @@ static void a_new_server_waits_for_the_rest_of_the_second(void)
 	world_destroy(w);
 }
 
+static void the_second_counts_from_the_logging(void)
+{
+	struct world *w = world_create();
+	const uint64_t hold = opens(w, "alice/g", "a"), lease = takes(w, "alice", "b", "1h");
+	const uint64_t first = opens(w, "bob", "a"), second = opens(w, "bob", "b");
+	struct record lines[2];
+
+	CHECK(engine_grant(w->engine, hold, &lines[0]) &&
+		engine_grant(w->engine, lease, &lines[1]));
+	CHECK(!engine_grant(w->engine, first, &(struct record){0}));
+	CHECK(host_must_confirm(w->engine, lease) && !host_must_confirm(w->engine, hold));
+	lines[0].id = hold;
+	breaks(w, "root", "a", 1);
+	breaks(w, "root", "b", 2);
+	advance(w, 400);
+	engine_break_logged(w->engine, &lines[0], w->now.mono_ns);
+	engine_break_logged(w->engine, &lines[1], w->now.mono_ns);
+	lulls_recover(w->engine, false); /* it leaves a wait that runs alone */
+	CHECK_EQUAL(host_grant_due_ns(w->engine, second), w->now.mono_ns + 1000000000);
+	advance(w, 999);
+	CHECK(pending(w, first) && pending(w, second));
+	advance(w, 1);
+	CHECK(got(w, first, OK) && got(w, second, OK));
+	world_destroy(w);
+}
+
+static void a_hold_of_an_earlier_mount_reads_as_an_orphan(void)
+{
+	struct world *w = world_create();
+	const uint64_t hold = opens(w, "alice", "a");
+	struct view view = world_view(w, w->engine);
+	struct text text = {0};
+
+	view.first_claim = hold + 1;
+	view_name(&view, "a", false, &text);
+	text_add(&text, "", 1);
+	CHECK(strstr(text.data, "orphan"));
+	text_finish(&text);
+	world_destroy(w);
+}
+
 static void its_close_ends_the_wait(void)
 {
 	struct world *w = world_create();
@@ -207,6 +252,9 @@ int main(void)
 		{"a broken lease gets the whole second", a_broken_lease_gets_the_whole_second},
 		{"a new server waits for the rest of the second",
 			a_new_server_waits_for_the_rest_of_the_second},
+		{"the second counts from the logging", the_second_counts_from_the_logging},
+		{"a hold of an earlier mount reads as an orphan",
+			a_hold_of_an_earlier_mount_reads_as_an_orphan},
 		{"its close ends the wait", its_close_ends_the_wait},
 	};
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "core/rules/arrival.h"
+#include "core/rules/hosts.h"
 #include "harness/declared_deed.h"
 #include "harness/deed.h"
 #include "harness/replicas.h"
@@ -36,6 +37,19 @@ static void a_hold_has_the_pool_and_its_slots(void)
 	CHECK(log_has(w, "\"pools\":\"gpu\""));
 	CHECK(status_has(w, "\"slot_names\":{\"gpu\":[\"0\",\"2\"]}"));
 	CHECK(got(w, opens(w, "carol", "gpu@try"), ERR_WOULD_WAIT));
+	world_destroy(w);
+}
+
+static void a_break_delays_no_other_slot(void)
+{
+	struct world *w = world_of_three();
+
+	takes(w, "alice", "gpu.0", "1h");
+	CHECK(got(w, breaks(w, "root", "gpu.0", 1), OK));
+	const uint64_t other = opens(w, "bob", "gpu.1");
+
+	CHECK(got(w, other, OK));
+	CHECK_EQUAL(host_grant_due_ns(w->engine, other), 0);
 	world_destroy(w);
 }
 
@@ -563,6 +577,7 @@ int main(void)
 		{"a slot is not granted after the line that retires it",
 			a_slot_is_not_granted_after_the_line_that_retires_it},
 		{"take applies to each pool", take_applies_to_each_pool},
+		{"a break delays no other slot", a_break_delays_no_other_slot},
 		{"options that do not suit are refused", options_that_do_not_suit_are_refused},
 		{"the names of a hold must fit", the_names_of_a_hold_must_fit},
 		{"the chosen slots count as names", the_chosen_slots_count_as_names},

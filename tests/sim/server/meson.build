@@ -18,7 +18,7 @@ foreach name : [
   'timerfd_create', 'timerfd_settime', 'signalfd', 'sigprocmask', 'signal', 'epoll_create1',
   'epoll_ctl', 'epoll_wait', 'clock_gettime', 'time', 'uname', 'getpid', 'geteuid', 'getegid',
   'setrlimit64', 'closefrom', 'exit', '_exit', 'usleep', 'memfd_create', 'mmap64', 'munmap', 'memcpy',
-  'syscall', 'ioctl', 'proc_is_ours', 'stat_read', 'proc_open', 'inspect',
+  'syscall', 'ioctl', 'proc_is_ours', 'stat_read', 'proc_script', 'proc_open', 'inspect',
   'proc_group', 'proc_has_thread', 'proc_descriptors', 'user_ask', 'user_name', 'clock_boot_id', 'journal_begin',
   'journal_fail', 'message',
   'mountpoint_unmount', 'mountpoint_identity', 'mountpoint_number',

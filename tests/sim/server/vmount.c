@@ -58,6 +58,8 @@ void carry_each(void (*use)(struct span span))
 		use((struct span){tables.names[i],
 			(size_t)((char *)carry_name_at(&tables, i, head->n_names[i]) -
 				tables.names[i])});
+	use((struct span){
+		(char *)tables.scripts, (head->last_script + 1) * sizeof(*tables.scripts)});
 	/* A request may have been read behind the used part of the intake. */
 	use((struct span){spool->intake, spool->used + REQUEST_ROOM});
 	use((struct span){(char *)spool->blocks, (spool->last + 1) * sizeof(*spool->blocks)});

@@ -28,6 +28,7 @@ struct pidfd_info {
 
 bool __wrap_proc_is_ours(void);
 bool __wrap_stat_read(int32_t pid, struct stat_line *stat);
+struct process_id __wrap_proc_script(int32_t pid);
 int __wrap_proc_open(int32_t pid, const char *name);
 int32_t __wrap_proc_group(int32_t tid);
 bool __wrap_proc_has_thread(int32_t pid);
@@ -132,6 +133,13 @@ bool __wrap_stat_read(int32_t pid, struct stat_line *stat)
 		.start_ns = process->start_ns,
 		.exit_code = process->alive && !process->dying ? 0 : process->exit_code};
 	return true;
+}
+
+/* The simulation has no scripts, so a user's processes share a lease without a label. tests/mount/locks/rival-*.sh test that rule. */
+struct process_id __wrap_proc_script(int32_t pid)
+{
+	(void)pid;
+	return (struct process_id){0};
 }
 
 int __wrap_proc_open(int32_t pid, const char *name)
