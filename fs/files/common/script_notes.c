@@ -132,13 +132,14 @@ static void note_remove(struct daemon *daemon, struct script_note *note)
 	carry_script_remove(&daemon->carry, stored);
 }
 
-/* Returns true if a note may go. `asking` is a script that is known to run, which saves a look into /proc. */
+/* Returns true if a note can be removed, because its script has ended, or because its user has many notes and its name has no
+ * lease. `asking` is the script that has sent the current request. It is known to run, so its notes need no look into /proc. */
 static bool note_is_spent(
 	const struct daemon *daemon, const struct script_note *note, struct process_id asking)
 {
 	const struct carry_script *stored = note->stored;
 
-	/* A host that is still loading knows no leases. */
+	/* While a cluster's host is still reading the state from etcd, every name seems to have no lease, so its notes must stay. */
 	if (note->user->count > SCRIPT_NOTES_SPARE && !host_standing(&daemon->host).loading &&
 		!engine_lease(daemon->host.engine, stored->name))
 		return true;
@@ -146,7 +147,8 @@ static bool note_is_spent(
 		strcmp(process_status(stored->script), "dead") == 0;
 }
 
-/* Makes room for a new note of `script`, whose user is `uid`. */
+/* Runs before `script`, of the user `uid`, gets a new note. It checks a few old notes and removes those that are no longer needed.
+ * If that user is still at the limit, it also removes the user's oldest note. */
 static void room_make(struct daemon *daemon, uint32_t uid, struct process_id script)
 {
 	struct list *round = &daemon->scripts.round;

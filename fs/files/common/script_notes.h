@@ -16,7 +16,7 @@
 struct daemon;
 struct script_user;
 
-/* This server's index entry for one note. */
+/* Makes one note in the carry findable by its name and by its age. Each server builds these entries anew. */
 struct script_note {
 	struct carry_script *stored;
 	struct script_user *user;
@@ -29,13 +29,13 @@ struct script_notes {
 	struct list round; /* all notes, in the order in which they are checked for removal */
 };
 
-/* Makes an empty index. */
+/* Prepares an empty index. script_notes_load() then fills it. */
 void script_notes_init(struct script_notes *notes);
 
 /* Indexes the notes that earlier servers have left in the carry. Returns false if there is no memory. */
 bool script_notes_load(struct daemon *daemon);
 
-/* Frees the index, and leaves the notes in the carry. */
+/* Frees this server's index of the notes. The notes themselves stay in the carry, where the next server finds them. */
 void script_notes_finish(struct script_notes *notes);
 
 /* Returns the note on `name` that follows `note`, or with NULL the first one. Returns NULL after the last one. */

@@ -69,7 +69,8 @@ struct survivors job_running(const struct job *job, pid_t except);
  * job has ended: every process of the job descends from such a child, and no child vanishes until the caller reaps it. */
 size_t job_children(const struct job *job);
 
-/* Returns true if /proc shows that the command runs, and ignores a signal. */
+/* Returns true if the job's command has set the signal `sig` to be ignored. If the command is another guard, it looks at that guard's
+ * command instead. Returns false if the command has ended, or if /proc does not show it. */
 bool job_command_ignores(const struct job *job, int sig);
 
 /* Returns true if the sender of a signal may belong to the job, as after `kill 0`. `pid` and `uid` are from the signal's

@@ -14,10 +14,10 @@ struct keyboard {
 	int count;
 };
 
-/* Call it before the job starts. */
+/* Finds the shells that may pass a hangup on. Call it before the job starts, because they may be gone after a hangup. */
 struct keyboard keyboard_find(void);
 
-/* Returns true for Ctrl-C and for a hangup. */
+/* Returns true if the signal in `info` comes from Ctrl-C, or from the closing of the terminal. */
 bool keyboard_has_sent(const struct keyboard *keyboard, const struct signalfd_siginfo *info);
 
 #endif

@@ -23,7 +23,8 @@ static bool wants_any_slot(const struct request *request, const char *pool)
 	return named < take_count((uint32_t)request->take);
 }
 
-/* Returns true if a request has the right flags for the pool of a lease, and would get a slot of its own there. */
+/* Returns true if the pool would give this request other slots than those of the caller's lease. Returns false if the request's
+ * flags do not suit the pool, since the daemon's own refusal explains that better. */
 static bool is_beside(const struct request *request, const struct party *lease, const char *pool)
 {
 	if (request->shared)
@@ -33,7 +34,8 @@ static bool is_beside(const struct request *request, const struct party *lease, 
 	return lease->slots > 1 && (uint64_t)lease->slots == request->slots;
 }
 
-/* A second guard would hide the lease's slot from the command if it took more of the same pool. */
+/* Returns the advice on how to get what the request asks for. It does not suggest a second guard for --take, because that guard
+ * would overwrite LOKT_SLOT with its own slots, and the command would not learn of the leased one. */
 static const char *way_text(
 	const struct request *request, const struct party *lease, const char *pool)
 {
