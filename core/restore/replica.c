@@ -109,7 +109,7 @@ static void claims_deadlines_write(const struct engine *engine, struct text *tex
 }
 
 /* The format that each earlier version of the rules names in a saved state. */
-static const uint32_t formats[RULES] = {[1] = 3, [2] = 4, [3] = 5, [4] = 6, [5] = 7, [6] = 8};
+static const uint32_t formats[RULES] = {[1] = 3, [2] = 4, [3] = 5, [4] = 6, [5] = 7, [6] = 8, [7] = 9};
 
 static void state_write(const struct engine *engine, bool with_files, struct text *text)
 {
