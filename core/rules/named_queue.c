@@ -125,18 +125,6 @@ static enum use use_of(const struct seeker *seeker, const char *name)
 	return place && place->order > seeker->link->order ? USE_WANTED_LATER : USE_BUSY;
 }
 
-uint32_t named_demand(const struct engine *engine, const struct link *link)
-{
-	const struct claim *claim = link_claim(link);
-	uint32_t demand = link->need;
-
-	precondition(link->pool && claim->token == 0);
-	for (const struct link *each = link; each < claim->link + claim->links; each++)
-		demand += link_is_slot(each, link) &&
-			named_service(engine, link->lock->name, each->lock->name) == SERVICE_IN;
-	return demand;
-}
-
 /* Returns how many slots the choosers before a waiter hold back, but no more than `most`. */
 static uint64_t held_back(const struct engine *engine, const struct link *link, uint64_t most)
 {
@@ -174,12 +162,10 @@ bool named_fits(const struct engine *engine, const struct link *link)
 }
 
 /* A waiter behind it may have a pass. */
-bool named_is_spent(const struct engine *engine, const struct link *link)
+uint64_t named_left(const struct engine *engine, const struct link *link)
 {
-	const struct seeker seeker = {engine, link, engine->passes > 0};
-
 	precondition(link->need > 0);
-	return chooser_holds_back(engine, link_claim(link)) && slots_left(&seeker) <= link->need;
+	return slots_left(&(struct seeker){engine, link, engine->passes > 0});
 }
 
 void named_wake(struct engine *engine, const struct lock *pool)

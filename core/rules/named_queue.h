@@ -24,14 +24,11 @@ struct link *chooser_after(const struct lock *pool, const struct link *link);
 /* Returns true if a chooser holds back free slots. */
 bool chooser_holds_back(const struct engine *engine, const struct claim *claim);
 
-/* Returns how many slots in service a waiter wants of the pool at `link`: those that it names, and its need. */
-uint32_t named_demand(const struct engine *engine, const struct link *link);
-
 /* Returns true if the waiters before a claim leave it enough slots of the pool at `link`. */
 bool named_fits(const struct engine *engine, const struct link *link);
 
-/* Returns true if a chooser that goes on waiting leaves no slot for any waiter behind it. */
-bool named_is_spent(const struct engine *engine, const struct link *link);
+/* Returns at most how many free slots are left for a chooser that goes on waiting, and for all waiters behind it. */
+uint64_t named_left(const struct engine *engine, const struct link *link);
 
 /* Has the queues of the free slots of a pool looked at, since a chooser may have held their waiters back. */
 void named_wake(struct engine *engine, const struct lock *pool);

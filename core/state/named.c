@@ -119,19 +119,43 @@ enum service named_service(const struct engine *engine, const char *pool, const 
 	return service_of(engine, pool, &slot);
 }
 
+/* Returns how many slots of a pool are in service. Each waiter asks that, so the lock keeps the number until a declaration or
+ * a freeze changes. */
+static uint32_t named_in_service(const struct engine *engine, struct lock *pool)
+{
+	const uint64_t changes = engine->redeclared + engine->refrozen;
+
+	if (pool->counted_at == changes)
+		return pool->in_service;
+	pool->counted_at = changes;
+	pool->in_service = 0;
+	for (struct named_slot slot = {}; named_next(engine, pool->name, &slot);)
+		pool->in_service += slot.service == SERVICE_IN;
+	return pool->in_service;
+}
+
+uint32_t named_demand(const struct engine *engine, const struct link *link)
+{
+	const struct claim *claim = link_claim(link);
+	uint32_t demand = link->need;
+
+	precondition(link->pool && claim->token == 0);
+	for (const struct link *each = link; each < claim->link + claim->links; each++)
+		demand += link_is_slot(each, link) &&
+			named_service(engine, link->lock->name, each->lock->name) == SERVICE_IN;
+	return demand;
+}
+
 /* Does what named_is_short() does, at one pool. */
 static bool pool_is_short(const struct engine *engine, const struct link *pool)
 {
 	const struct claim *claim = link_claim(pool);
-	uint32_t need = pool->need;
 
-	precondition(pool->lock->named && need <= claim->take);
+	precondition(pool->lock->named && pool->need <= claim->take);
 	for (const struct link *link = pool; link < claim->link + claim->links; link++)
 		if (link_is_slot(link, pool) && !declaration_file(engine, link->lock->name))
 			return true;
-	for (struct named_slot slot = {0}; need && named_next(engine, pool->lock->name, &slot);)
-		need -= slot.service == SERVICE_IN && !claim_link(claim, slot.name);
-	return need > 0;
+	return pool->need && named_in_service(engine, pool->lock) < named_demand(engine, pool);
 }
 
 bool named_is_short(const struct engine *engine, const struct claim *claim)

@@ -7,6 +7,7 @@
 
 struct claim;
 struct freeze;
+struct link;
 
 /* Whether a pool may choose a slot, or why not. */
 enum service {
@@ -42,6 +43,9 @@ enum service named_service(const struct engine *engine, const char *pool, const 
 
 /* Returns the first freeze that takes the slot `name` out of its pool's service, or NULL. */
 const struct freeze *named_freeze(const struct engine *engine, const char *pool, const char *name);
+
+/* Returns how many slots in service a waiter wants of the pool at `link`: those that it names, and its need. */
+uint32_t named_demand(const struct engine *engine, const struct link *link);
 
 /* Returns true if a waiter names a slot that is not declared, or needs more slots than are in service. */
 bool named_is_short(const struct engine *engine, const struct claim *claim);
