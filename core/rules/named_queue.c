@@ -184,6 +184,12 @@ uint32_t named_needs(const struct claim *claim)
 	return needs;
 }
 
+/* Returns true if one slot is chosen before another. From version 8 of the rules on, gpu.9 comes before gpu.10. */
+static bool slot_precedes(const struct engine *engine, const char *a, const char *b)
+{
+	return (settings_have_version_8(&engine->settings) ? strverscmp : strcmp)(a, b) < 0;
+}
+
 /* Adds the first free slot by name, and prefers one for which nobody waits. */
 static enum err slot_choose(struct engine *engine, struct link *link)
 {
@@ -192,11 +198,12 @@ static enum err slot_choose(struct engine *engine, struct link *link)
 	enum use most = USE_BUSY;
 
 	for (struct named_slot slot = {0}; named_next(engine, link->lock->name, &slot);) {
-		if (slot.service != SERVICE_IN || (most == USE_IDLE && strcmp(slot.name, best) > 0))
+		if (slot.service != SERVICE_IN ||
+			(most == USE_IDLE && slot_precedes(engine, best, slot.name)))
 			continue;
 		const enum use use = use_of(&seeker, slot.name);
 
-		if (use > most || (use == most && strcmp(slot.name, best) < 0)) {
+		if (use > most || (use == most && slot_precedes(engine, slot.name, best))) {
 			strcpy(best, slot.name);
 			most = use;
 		}

@@ -123,7 +123,7 @@ enum service named_service(const struct engine *engine, const char *pool, const 
  * a freeze changes. */
 static uint32_t named_in_service(const struct engine *engine, struct lock *pool)
 {
-	const uint64_t changes = engine->redeclared + engine->refrozen;
+	const uint64_t changes = 1 + engine->redeclared + engine->refrozen; /* a new lock has 0 */
 
 	if (pool->counted_at == changes)
 		return pool->in_service;

@@ -1,31 +1,47 @@
 /* See named_slots.h. */
 #include "named_slots.h"
 
+#include <stdlib.h>
 #include <string.h>
 
+#include "core/base/array.h"
 #include "core/state/named.h"
 #include "core/state/state.h"
 
+/* Orders pointers to names for qsort(3), so that gpu.9 comes before gpu.10. */
+static int name_compare(const void *a, const void *b)
+{
+	return strverscmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* Writes the slots that a claim has or names at one of its pools. */
+static void names_write(const struct link *pool, struct text *text)
+{
+	const struct claim *claim = link_claim(pool);
+	const char *names[GROUP_MAX];
+	size_t count = 0;
+
+	for (const struct link *link = pool; link < claim->link + claim->links; link++)
+		if (link_is_slot(link, pool))
+			names[count++] = link->lock->name + strlen(pool->lock->name) + 1;
+	qsort(names, count, sizeof(*names), name_compare);
+	text_key(text, pool->lock->name);
+	text_put(text, "[");
+	for (size_t i = 0; i < count; i++) {
+		text_element(text);
+		text_string(text, names[i]);
+	}
+	text_put(text, "]");
+}
+
 void view_slot_names(const struct claim *claim, struct text *text)
 {
-	const struct link *end = claim->link + claim->links;
-
 	if (!claim->pooled)
 		return;
 	text_put(text, ",\"slot_names\":{");
-	for (const struct link *pool = claim->link; pool < end; pool++) {
-		if (!pool->pool)
-			continue;
-		text_key(text, pool->lock->name);
-		text_put(text, "[");
-		for (const struct link *link = pool; link < end; link++) {
-			if (!link_is_slot(link, pool))
-				continue;
-			text_element(text);
-			text_string(text, link->lock->name + strlen(pool->lock->name) + 1);
-		}
-		text_put(text, "]");
-	}
+	for (const struct link *link = claim->link; link < claim->link + claim->links; link++)
+		if (link->pool)
+			names_write(link, text);
 	text_put(text, "}");
 }
 
@@ -60,14 +76,34 @@ static void slot_write(const struct view *view, const char *pool, const char *na
 	text_put(text, "}");
 }
 
+static int slot_compare(const void *a, const void *b)
+{
+	return strverscmp(
+		((const struct named_slot *)a)->name, ((const struct named_slot *)b)->name);
+}
+
+/* Writes the declared slots of a pool, in the order in which it chooses them. */
+static void declared_write(const struct view *view, const char *pool, struct text *text)
+{
+	ARRAY(struct named_slot) slots = {};
+
+	for (struct named_slot slot = {}; named_next(view->engine, pool, &slot);)
+		array_add(&slots, slot);
+	text->failed |= slots.failed;
+	if (slots.count)
+		qsort(slots.at, slots.count, sizeof(*slots.at), slot_compare);
+	array_each(slot, &slots)
+		slot_write(view, pool, slot->name, slot->service, text);
+	array_finish(&slots);
+}
+
 /* A job keeps a slot that is retired, so the list ends with those. */
 static void slots_write(const struct view *view, const char *pool, struct text *text)
 {
 	const struct engine *engine = view->engine;
 
 	text_put(text, ",\"slot_states\":[");
-	for (struct named_slot slot = {0}; named_next(engine, pool, &slot);)
-		slot_write(view, pool, slot.name, slot.service, text);
+	declared_write(view, pool, text);
 	for (const struct lock *lock = NULL; (lock = lock_slot_after(engine, pool, lock));)
 		if (lock->holding && claim_link(claim_at(lock->holders.next), pool) &&
 			named_service(engine, pool, lock->name) == SERVICE_UNDECLARED)

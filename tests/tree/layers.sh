@@ -28,7 +28,7 @@ export LC_ALL=C
 # compilers and sanitizers add.
 calls='malloc|calloc|realloc|free|qsort|bsearch|strto(l|ll|ul|ull|imax|umax)
 mem(chr|cmp|cpy|move|set|mem|rchr|pcpy)|bcmp|st(r|p)n?cpy|str(n?len|n?cmp|n?casecmp|r?chr|str|spn|cspn|sep)
-strpbrk|v?snprintf|(__isoc(99|23)_)?sscanf|is[a-z]+|to(lower|upper)|__ctype_[a-z_]+|__isoc23_strto[a-z]+
+strpbrk|strverscmp|v?snprintf|(__isoc(99|23)_)?sscanf|is[a-z]+|to(lower|upper)|__ctype_[a-z_]+|__isoc23_strto[a-z]+
 EVP_(MD_CTX_(new|free|reset|copy_ex)|Digest(Init|Init_ex|Init_ex2|Update|Final|Final_ex)?|sha256)
 EVP_(Q_digest|MD_fetch|MD_free)|SHA256(_Init|_Update|_Final)?
 __assert_fail|abort|__[a-z]+_chk|__stack_chk_fail|_GLOBAL_OFFSET_TABLE_
