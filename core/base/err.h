@@ -34,6 +34,7 @@ enum err {
 	ERR_SUPERSEDED, /* a later request with `latest` has replaced this one */
 	ERR_OLD_HOST,   /* a host of the cluster does not know the rule for this request */
 	ERR_DECLARED,   /* a declaration does not let this user take the name */
+	ERR_CANCELLED,  /* somebody has cancelled the wait */
 };
 
 #endif

@@ -152,7 +152,9 @@ static bool option_explain(
 	for (size_t i = 0; i < OPTIONS && !option; i++)
 		if (piece_is(word, spec_options[i].word))
 			option = &spec_options[i];
-	if (has_joint(text))
+	if (!option && (*set & SETS_REASON))
+		text_put(why, "a comma ends the reason; write %2C for a comma in its text");
+	else if (!(option && option->sets == SETS_REASON) && has_joint(text))
 		text_put(why, "options are joined with commas; only the first follows an @");
 	else if (text.len == 0)
 		text_put(why,
@@ -160,8 +162,10 @@ static bool option_explain(
 	else if (!option)
 		unknown_explain(word, word.len < text.len, folder, why);
 	else if (!(option->folders & folder) && folder == IN_DECLARED)
-		text_printf(why, "%s cannot be declared; the terms are slots and overdue",
+		text_printf(why, "%s cannot be declared; the terms are slots, fair and overdue",
 			option->word);
+	else if (option->folders == IN_DECLARED && folder != IN_DECLARED)
+		text_printf(why, "%s is only for declared/; leave it out", option->word);
 	else if (!(option->folders & folder))
 		text_printf(why, "%s is only for %s/; leave it out", option->word,
 			folder == IN_LOCKS ? "leases" : "locks");

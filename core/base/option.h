@@ -46,9 +46,10 @@ int spec_options_read(struct piece rest, unsigned folder, struct spec *spec);
 int spec_read(const char *text, size_t len, unsigned folder, const struct spec_defaults *defaults,
 	struct spec *spec);
 
-#define OPTIONS 20
+#define OPTIONS 23
 /* The bit of option::sets for the options `exit=` and `signal=`. They are valid only when a lease is released with rm. */
 #define SETS_OUTCOME 1024U
+#define SETS_REASON 32768U /* likewise for `reason=` */
 #define IN_LOCKS 1U
 #define IN_LEASES 2U
 #define IN_BOTH (IN_LOCKS | IN_LEASES)

@@ -225,6 +225,8 @@ bool record_is_owed(const struct record *records, size_t i)
 	switch (records[i].kind) {
 	case RECORD_START:
 	case RECORD_RECOVER:
+	case RECORD_CANCEL:
+	case RECORD_FIRST:
 	case RECORD_CORRUPT_BREAK: return true;
 	default:
 		return record_is_state(records[i].kind) && !record_can_be_undone(records[i].kind) &&

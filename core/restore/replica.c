@@ -8,6 +8,7 @@
 #include "core/base/precondition.h"
 #include "core/rules/cooldown.h"
 #include "core/rules/deadlock.h"
+#include "core/rules/reason.h"
 #include "core/state/denial.h"
 #include "core/state/state.h"
 #include "core/rules/write.h"
@@ -29,6 +30,8 @@ static void waiter_write(const struct claim *claim, struct text *text)
 	part.latest = claim->latest;
 	part.reenter = claim->reenter;
 	part.superseded = claim->superseded;
+	part.first = claim->first;
+	strcpy(part.detail, claim->reason ? claim->reason : "");
 	if (claim->has_pass) {
 		const struct pass *pass = claim_pass(claim);
 
@@ -109,7 +112,8 @@ static void claims_deadlines_write(const struct engine *engine, struct text *tex
 }
 
 /* The format that each earlier version of the rules names in a saved state. */
-static const uint32_t formats[RULES] = {[1] = 3, [2] = 4, [3] = 5, [4] = 6, [5] = 7, [6] = 8, [7] = 9};
+static const uint32_t formats[RULES] = {
+	[1] = 3, [2] = 4, [3] = 5, [4] = 6, [5] = 7, [6] = 8, [7] = 9};
 
 static void state_write(const struct engine *engine, bool with_files, struct text *text)
 {
@@ -173,8 +177,9 @@ static int waiter_restore(struct engine *engine, const struct record *part)
 	claim->latest = part->latest;
 	claim->reenter = part->reenter;
 	claim->superseded = part->superseded;
+	claim->first = part->first;
 	list_add_before(&engine->patient[0], &claim->attention);
-	return OK;
+	return reason_set(engine, claim, part->detail) ? OK : ERR_NO_MEMORY;
 }
 
 /* Moves a claim to the end of the list for this name. */
@@ -251,6 +256,8 @@ bool engine_load_rest(struct engine *engine, const char *text, size_t len)
 		return false;
 	while (!list_empty(&engine->dirty)) /* all queues were settled when the state was saved */
 		list_remove(engine->dirty.next);
+	while (!list_empty(&engine->unsorted))
+		list_remove(engine->unsorted.next);
 	return true;
 }
 

@@ -12,6 +12,10 @@ struct engine;
 /* What a waiter's process has was looked at: sends the waiter away if it waits for itself. */
 void deadlock_suspect(struct engine *engine, const struct event *event, struct effects *fx);
 
+/* Call it when a waiter has passed others, since that may have closed a cycle. The waiters that hold something are then suspected
+ * again soon. Their next look could otherwise be an hour away. */
+void deadlock_passed(struct engine *engine, const struct claim *claim);
+
 /* Compares the owners of two claims of one host, by their ids. Only claims of fcntl(2) have one. Both claims must exist. */
 enum owners { OWNERS_UNKNOWN, OWNERS_SAME, OWNERS_DIFFER };
 enum owners deadlock_owners(const struct engine *engine, uint64_t first, uint64_t second);

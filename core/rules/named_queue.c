@@ -229,8 +229,7 @@ enum err named_choose(struct engine *engine, struct claim *claim)
 	return err;
 }
 
-/* Returns how many slots a claim has or needs of the pool at `link`. */
-static uint32_t slots_count(const struct link *link)
+uint32_t named_count(const struct link *link)
 {
 	precondition(link && link->pool);
 	const struct claim *claim = link_claim(link);
@@ -249,7 +248,7 @@ static bool lease_answers(const struct claim *lease, const struct claim *claim)
 		const struct link *link = &claim->link[i];
 
 		if (link->pool &&
-			slots_count(link) != slots_count(claim_link(lease, link->lock->name)))
+			named_count(link) != named_count(claim_link(lease, link->lock->name)))
 			return false;
 	}
 	return lease->user == claim->user && lease->links == claim->links + named_needs(claim);

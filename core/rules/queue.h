@@ -1,4 +1,4 @@
-/* Grants or denies queued claims, in order of arrival. */
+/* Grants or denies queued claims, in the order of their queues. That is the order of arrival, unless place.h changes it. */
 #ifndef CORE_QUEUE_H
 #define CORE_QUEUE_H
 
@@ -27,6 +27,11 @@ bool claim_fits(const struct engine *engine, const struct claim *claim);
 
 /* Grants or refuses the claim if the moment has come; false while it goes on waiting. */
 bool claim_settle(struct engine *engine, struct claim *claim, struct effects *fx);
+
+/* Logs the denial of a waiter, and leaves its answer and its end to the caller. Returns true if that added a record. `more` is as
+ * record::more. */
+bool claim_denial_log(struct engine *engine, const struct claim *claim, enum reason reason,
+	const char *more, struct effects *fx);
 
 /* Denies a claim for a limit that its user has reached. */
 void claim_deny_limit(

@@ -1,4 +1,4 @@
-/* Parses and stores the reason for a hold: a free text that the holder may set once. */
+/* Parses and stores the reason for a hold: a free text that the holder may set once, with its request or after the grant. */
 #ifndef CORE_REASON_H
 #define CORE_REASON_H
 
@@ -22,7 +22,7 @@ int reason_parse(const char *text, size_t len, char reason[DETAIL_MAX + 1]);
  * changes nothing, and a different text gets ERR_EXISTS. */
 void reason_give(struct engine *engine, const struct event *event, struct effects *fx);
 
-/* Sets a hold's reason to a copy of `reason`. "" removes the reason. Returns false, with nothing changed, if there is no
+/* Sets a claim's reason to a copy of `reason`. "" removes the reason. Returns false, with nothing changed, if there is no
  * memory. */
 bool reason_set(struct engine *engine, struct claim *claim, const char *reason);
 

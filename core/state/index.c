@@ -61,6 +61,8 @@ static bool key_of(const struct link *link, enum index_key by, uint64_t *key)
 		*key = label_key(claim->owner);
 	else if (by == BY_OWNER || by == WAITERS_BY_OWNER)
 		*key = owner_key(claim->process.host, claim->kind, claim_locker(claim));
+	else if (by == WAITERS_BY_USER)
+		*key = claim->user->uid;
 	else if (by == BY_HANDLE || by == WAITERS_BY_HANDLE)
 		*key = handle_key(claim->process.host, claim_locker(claim));
 	else
@@ -236,6 +238,18 @@ static bool index_key_enter(struct link *link, enum index_key by)
 	return is_entered(link, by);
 }
 
+/* Enters it again at once, because index_key_complete() would search for it from the end of the queue. */
+void index_reorder(struct link *link, uint64_t order)
+{
+	const uint16_t entered = link->entered;
+
+	index_leave(link);
+	link->order = order;
+	for (enum index_key by = WAITERS_BY_LABEL; by < INDEX_KEYS; by++)
+		if (entered >> by & 1)
+			index_key_enter(link, by);
+}
+
 static struct index *index_create(void)
 {
 	struct index *index = calloc(1, sizeof(*index));
@@ -246,11 +260,6 @@ static struct index *index_create(void)
 			index->marks[by].sum = mark_sum;
 	}
 	return index;
-}
-
-static struct link *link_at(const struct list *place)
-{
-	return container_of(place, struct link, place);
 }
 
 static const struct list *list_of(const struct lock *lock, enum index_key by)

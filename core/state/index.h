@@ -27,6 +27,7 @@ enum index_key {
 	WAITERS_BY_OWNER,
 	WAITERS_BY_HANDLE,
 	WAITERS_BY_NEED, /* key: always 0, which finds those at a pool with link::need */
+	WAITERS_BY_USER, /* key: the uid */
 	INDEX_KEYS
 };
 
@@ -70,6 +71,9 @@ bool lock_is_blocked(const struct lock *lock);
 /* Removes a claim from the index. Call this before the claim leaves the lock's list of holders or waiters, before one
  * of the claim's keys changes, and before all its ranges are replaced. */
 void index_leave(struct link *link);
+
+/* Changes link::order of a waiter. */
+void index_reorder(struct link *link, uint64_t order);
 
 /* Update the index for `count` ranges of a hold, starting at index `from`. Call index_ranges_leave() for the old ranges
  * before a change, and index_ranges_enter() for the new ranges afterwards. */

@@ -48,6 +48,8 @@ const char *const kind_words[RECORD_KINDS] = {
 	[RECORD_REASON] = "reason",
 	[RECORD_OUTCOME] = "outcome",
 	[RECORD_ACK] = "ack",
+	[RECORD_CANCEL] = "cancel",
+	[RECORD_FIRST] = "first",
 };
 
 const char *const reason_words[REASONS] = {

@@ -14,7 +14,7 @@
 #define AT_SIGN "; a text with @ is not a name, but lokt name TEXT makes one"
 #define OPTIONS                                                                                    \
 	"options are ttl, timeout, try, shared, slots, take, owner, frozen, ignore, bind, every, " \
-	"retry, overdue, latest, idle"
+	"retry, overdue, latest, idle, reason"
 #define LABEL "only @label= may follow, with 1 to 64 of A-Z a-z 0-9 . _ - :"
 #define NAMES                                                                                      \
 	"is not a name; use A-Z a-z 0-9 . _ - and no leading . or -; lokt name TEXT makes one of any text"
@@ -81,7 +81,10 @@ static const struct {
 	  {"db@ownr=1",
 		  "unknown option ownr, the nearest is owner; options are ttl, timeout, try, "
 		  "shared, slots, take, owner, frozen, ignore, every, retry, overdue, latest, "
-		  "reenter"},
+		  "reenter, reason"},
+	  {"db@fair", "fair is only for declared/; leave it out"},
+	  {"db@reason=one try, and more",
+		  "a comma ends the reason; write %2C for a comma in its text"},
 	  {"db@exit=256", "exit=256 is not understood; exit takes a number from 0 to 255"},
 	  {"db@signal=0", "signal=0 is not understood; signal takes a number from 1 to 64"},
 	  {"db@exit=0,signal=1", "exit cannot be combined with signal; leave one out"},
@@ -127,9 +130,9 @@ static void refused_declarations(void)
 		{"my db*", "'my db' " NAMES},
 		{X64 X64 "*", "a prefix has at most 127 bytes"},
 		{"@slots=2", "a name is missing; write one such as db"},
-		{"a@try", "try cannot be declared; the terms are slots and overdue"},
+		{"a@try", "try cannot be declared; the terms are slots, fair and overdue"},
 		{"a@slot=2",
-			"unknown option slot, the nearest is slots; options are slots, overdue"},
+			"unknown option slot, the nearest is slots; options are slots, overdue, fair"},
 		{"a@slots=0", "slots=0 is not understood; slots takes a number from 1, or named"},
 		{"a@slots=named", ""},
 		{"a*@slots=named",

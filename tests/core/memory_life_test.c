@@ -9,7 +9,10 @@
 /* A life in which an allocation fails now and then, one of the next few from each step on. */
 static struct world *scarce_life(uint64_t seed, int steps)
 {
-	struct life life = {.seed = seed, .named = seed > 4 && seed < 9};
+	struct life life = {.seed = seed,
+		.named = seed > 4 && seed < 9,
+		.fair = seed == 8,
+		.fair_groups = true};
 	struct world *world = world_create();
 
 	memory_watch(world);

@@ -1,6 +1,6 @@
 /* The engine against the naive model: every grant, denial and answer of random lives.
  *
- *	model_test FIRST LAST: runs the lives with named slots of these seeds, instead of the usual few. */
+ *	model_test FIRST LAST: runs the lives with named slots of these seeds, the odd ones with fair names, instead of the usual few. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -151,11 +151,11 @@ static void restart(struct world *w, struct model *model, uint64_t dice)
 }
 
 /* Returns how many records of jobs were evicted. */
-static int live(uint64_t seed, bool named)
+static int live(uint64_t seed, bool named, bool fair)
 {
 	struct model *model = malloc(sizeof(*model));
 	struct world *w = world_limited(LIMIT_JOBS, MODEL_JOBS_OF_USER, MODEL_JOBS_OF_ALL);
-	struct life life = {.seed = seed, .named = named};
+	struct life life = {.seed = seed, .named = named, .fair = fair};
 	uint64_t highest = 0;
 
 	CHECK(model);
@@ -178,7 +178,8 @@ static int live(uint64_t seed, bool named)
 		}
 	}
 	CHECK(log_has(w, "\"passed\"") && log_has(w, "\"no_run_of\""));
-	CHECK(!named || log_has(w, "\"pools\":\"db+rig\""));
+	CHECK(!named || fair || log_has(w, "\"pools\":\"db+rig\""));
+	CHECK(!fair || (log_has(w, "\"event\":\"first\"") && log_has(w, "\"event\":\"cancel\"")));
 	CHECK(log_has(w, "\"outcome\"") && log_has(w, "\"ack\"") && log_has(w, "\"guard\""));
 	const int evictions = model->evictions;
 
@@ -192,14 +193,20 @@ static void lives(void)
 	int evictions = 0;
 
 	for (uint64_t seed = 100; seed < 100 + LIVES; seed++)
-		evictions += live(seed, false);
+		evictions += live(seed, false, false);
 	CHECK(evictions > 20 * LIVES);
 }
 
 static void named_lives(void)
 {
 	for (uint64_t seed = 200; seed < 200 + LIVES; seed++)
-		live(seed, true);
+		live(seed, true, false);
+}
+
+static void fair_lives(void)
+{
+	for (uint64_t seed = 300; seed < 300 + LIVES; seed++)
+		live(seed, true, true);
 }
 
 int main(int argc, char **argv)
@@ -207,11 +214,12 @@ int main(int argc, char **argv)
 	static const struct check_case cases[] = {
 		{"the engine answers as the model says", lives},
 		{"the same with named slots", named_lives},
+		{"the same with fair names, and waiters that are steered", fair_lives},
 	};
 
 	if (argc != 3)
 		return CHECK_RUN(cases);
 	for (uint64_t s = strtoull(argv[1], NULL, 10); s <= strtoull(argv[2], NULL, 10); s++)
-		live(s, true);
+		live(s, true, s % 2);
 	return 0;
 }

@@ -73,6 +73,7 @@ static const struct {
 	size_t count;
 } batches[] = {
 	{"a release", true, {{.kind = RECORD_RELEASE, .names = "a", .token = 1}}, 1},
+	{"a cancel", true, {{.kind = RECORD_CANCEL, .names = "a"}}, 1},
 	{"a release of what was granted in the batch", false,
 		{{.kind = RECORD_ACQUIRE, .names = "a", .token = 1},
 			{.kind = RECORD_RELEASE, .names = "a", .token = 1}},

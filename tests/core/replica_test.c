@@ -77,7 +77,10 @@ static void fate(struct world *w, uint64_t dice)
 static void live(uint64_t first)
 {
 	struct world *w = cluster_create();
-	struct life life = {.seed = first, .named = first % 2 == 0};
+	struct life life = {.seed = first,
+		.named = first % 2 == 0,
+		.fair = first % 4 == 0,
+		.fair_groups = true};
 
 	cluster_seed(~first);
 	w->settings.deadlock_ms = 20;

@@ -75,8 +75,10 @@ static inline bool event_needs_hold(enum event_kind kind)
 	return kind == EVENT_RENEW || kind == EVENT_REASON || kind == EVENT_OUTCOME;
 }
 
-/* Returns the oldest version of the cluster's protocol that supports the event. */
+/* event_rules() returns the oldest version of the cluster's protocol that can encode the event, and event_rules_needed() the
+ * oldest under which it can succeed. */
 uint32_t event_rules(const struct event *event);
+uint32_t event_rules_needed(const struct event *event);
 
 /* Serializes a proposal and appends the bytes to `out`. */
 void proposal_write(const struct proposal *proposal, struct text *out);

@@ -111,7 +111,7 @@ static void session_pack(struct pack *pack, struct session *session)
 	array_each(outcome, &session->outcomes) {
 		PACK(pack, outcome->ticket);
 		PACK(pack, outcome->count);
-		PACK_UP_TO(pack, outcome->err, ERR_DECLARED);
+		PACK_UP_TO(pack, outcome->err, ERR_CANCELLED);
 		PACK(pack, outcome->value);
 	}
 }

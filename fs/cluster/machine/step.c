@@ -91,6 +91,14 @@ static bool begins_at_commit(
 		(record->every_ms || (record->hold == HOLD_LEASE && answer->id != event->id));
 }
 
+/* Returns outcome::value for the answer to a claim, as answer::token. */
+static uint64_t claim_value(const struct record *record)
+{
+	if (!record)
+		return 0;
+	return record->kind == RECORD_CANCEL ? record->by_uid : record->token;
+}
+
 /* Runs one step of the engine, logs its records, and delivers its answers. An answer whose `request` is set belongs to
  * `event` itself, and is stored in `own`. The other answers are for claims, and go to outcome_add(). */
 static void step_once(struct machine *machine, const struct event *event, struct outcome *own)
@@ -113,8 +121,7 @@ static void step_once(struct machine *machine, const struct event *event, struct
 				.err = answer->err, .value = record ? record->id : answer->id};
 		else
 			outcome_add(machine, claim_host(answer->id), claim_number(answer->id),
-				(struct outcome){
-					.err = answer->err, .value = record ? record->token : 0});
+				(struct outcome){.err = answer->err, .value = claim_value(record)});
 	}
 	fx->n_records = fx->n_answers = fx->n_paths = 0;
 }

@@ -35,6 +35,7 @@ int errno_of(enum err err)
 		[ERR_SUPERSEDED] = ECANCELED,
 		[ERR_OLD_HOST] = EOPNOTSUPP,
 		[ERR_DECLARED] = EACCES,
+		[ERR_CANCELLED] = ECANCELED,
 	};
 
 	return table[err];

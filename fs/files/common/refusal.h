@@ -87,6 +87,7 @@ struct refusal {
 	/* For a removal in freezes/: the user of the freeze that was in the way, and whether the sender may lift it only by naming that user. */
 	uint32_t freezer;
 	bool overrules;
+	uint64_t canceller;   /* as call::canceller */
 	own_finder *find_own; /* as in struct asked */
 	enum deed deed;
 	uint32_t dir;

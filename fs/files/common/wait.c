@@ -7,6 +7,7 @@
 #include "fs/system/clock.h"
 #include "fs/system/proc/process.h"
 #include "fs/system/users.h"
+#include "request.h"
 
 uint32_t wait_enter(struct daemon *daemon)
 {
@@ -56,6 +57,35 @@ static uint64_t wait_place(const struct carry_wait *entry, const struct carry_pa
 	return queued_ns < now_ns ? queued_ns : entry->since_ns;
 }
 
+void wait_note_first(struct daemon *daemon, uint64_t claim)
+{
+	const struct request *request =
+		engine_waiter_after(daemon->host.engine, &(uint64_t){claim - 1});
+	struct carry_head *head = daemon->carry.head;
+
+	if (!engine_waits(daemon->host.engine, claim))
+		return;
+	const uint64_t unique = request->type->unique(daemon, request);
+
+	for (uint64_t i = 1; i < head->n_waits; i++) {
+		if (daemon->carry.waits[i].unique != unique)
+			continue;
+		head->firsts[head->n_firsts % CARRY_FIRSTS] =
+			daemon->carry.waits[i].since_ns & ~CARRY_MARKS;
+		in_this_order();
+		head->n_firsts++;
+	}
+}
+
+/* Returns true if the wait with this stamp was put first. No two waits have the same stamp, and it outlasts an interrupt. */
+static bool wait_is_first(const struct carry_head *head, uint64_t since_ns)
+{
+	for (uint64_t i = 0; i < MIN(head->n_firsts, CARRY_FIRSTS); i++)
+		if (head->firsts[i] == (since_ns & ~CARRY_MARKS))
+			return !(since_ns & CARRY_ON_FILE);
+	return false;
+}
+
 bool wait_ask(struct daemon *daemon, uint32_t wait, uint64_t inode, struct event *event)
 {
 	struct carry_wait *entry = &daemon->carry.waits[wait];
@@ -66,6 +96,7 @@ bool wait_ask(struct daemon *daemon, uint32_t wait, uint64_t inode, struct event
 		: event->hold == HOLD_LEASE ? EVENT_LEASE_TAKE
 					    : EVENT_ACQUIRE;
 	event->since_ns = entry->since_ns;
+	event->first = again && wait_is_first(daemon->carry.head, entry->since_ns);
 	event->now = now;
 	if (!again)
 		entry->since_ns =
@@ -114,6 +145,7 @@ struct event wait_paused_event(struct daemon *daemon, const struct carry_pause *
 		.id = daemon->next_id++,
 		.since_ns = pause->since_ns,
 		.until_ns = pause->until_ns,
+		.first = wait_is_first(daemon->carry.head, pause->since_ns),
 		.who = {.process = {.pid = pause->pid, .start_ns = pause->start_ns},
 			.tid = pause->tid,
 			.uid = pause->uid,

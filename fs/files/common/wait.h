@@ -26,4 +26,7 @@ const struct carry_pause *wait_pause(
  * the spec. */
 struct event wait_paused_event(struct daemon *daemon, const struct carry_pause *pause);
 
+/* Notes for the next server that the waiter with this claim was put first. Does nothing if it no longer waits. */
+void wait_note_first(struct daemon *daemon, uint64_t claim);
+
 #endif

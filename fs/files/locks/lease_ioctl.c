@@ -12,6 +12,7 @@
 #include "fs/files/common/label.h"
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/request.h"
+#include "fs/files/common/scripts.h"
 
 /* Returns the claim of the caller's lease, or 0 if this host knows none. */
 static uint64_t own_lease(const struct daemon *daemon, fuse_req_t req, const struct spec *spec)
@@ -70,7 +71,7 @@ static enum err call_parse(const struct lease_ioctl *call, struct spec *spec)
 
 	if (err != OK)
 		return err;
-	if (call->verb > LEASE_RENEW_KNOWN ||
+	if (call->verb > LEASE_IS_ONLY ||
 		(spec->outcome != OUTCOME_NONE && call->verb != LEASE_RELEASE))
 		return ERR_INVALID;
 	return OK;
@@ -89,6 +90,10 @@ void lease_ioctl_answer(
 		fuse_reply_err(req, errno_of(err));
 	else if (call.verb == LEASE_SHOW)
 		own_lease_show(daemon, req, &spec);
+	else if (call.verb == LEASE_IS_ONLY && script_has_only(daemon, req, &spec))
+		fuse_reply_ioctl(req, 0, NULL, 0);
+	else if (call.verb == LEASE_IS_ONLY)
+		fuse_reply_err(req, ENOENT);
 	else if (renew->file->writable)
 		own_lease_change(daemon, req, &call, &spec);
 	else /* as the kernel answers for leases/ on a read-only mount */

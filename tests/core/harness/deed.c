@@ -221,6 +221,26 @@ uint64_t acks(struct world *world, const char *who, const char *name)
 	return asks(world, &event, who, name);
 }
 
+static uint64_t steers(struct world *world, enum event_kind kind, const char *who, const char *name,
+	const char *whom)
+{
+	char owner[OWNER_MAX + 1];
+	struct event event = {.kind = kind, .waiter.pid = actor_of(whom, owner).process.pid};
+
+	tell(world, "%s > %s %s at %s", who, kind == EVENT_FIRST ? "first" : "cancel", whom, name);
+	return asks(world, &event, who, name);
+}
+
+uint64_t cancels(struct world *world, const char *who, const char *name, const char *whom)
+{
+	return steers(world, EVENT_CANCEL, who, name, whom);
+}
+
+uint64_t promotes(struct world *world, const char *who, const char *name, const char *whom)
+{
+	return steers(world, EVENT_FIRST, who, name, whom);
+}
+
 uint64_t concludes(struct world *world, uint64_t id, uint32_t outcome)
 {
 	const struct request hold = world->requests[id - 1];

@@ -204,6 +204,16 @@ static void slots_choose(struct life *life, char spec[SPEC_ROOM], bool lease)
 	strcat(spec, lease ? ANY(life, of_lease) : ANY(life, of_open));
 }
 
+/* Keeps only the first name of a group that has a fair one. */
+static void group_undo(char spec[SPEC_ROOM])
+{
+	const char *rest = spec + strcspn(spec, "@");
+
+	if (!strstr(spec, "rig.a+rig.c") &&
+		(strstr(spec, "rig") || strstr(spec, "lock2") || strstr(spec, "lock3")))
+		memmove(spec + strcspn(spec, "+@"), rest, strlen(rest) + 1);
+}
+
 /* Chooses the names and the options of a request. */
 static void spec_choose(struct life *life, struct act *act, bool lease)
 {
@@ -213,6 +223,8 @@ static void spec_choose(struct life *life, struct act *act, bool lease)
 		names_choose(life, act->spec);
 		options_choose(life, act->spec, lease);
 	}
+	if (life->fair && !life->fair_groups)
+		group_undo(act->spec);
 	pass_choose(life, act);
 }
 
@@ -319,7 +331,40 @@ static bool declare_choose(struct life *life, struct act *act)
 	strcpy(act->spec, files[begins ? life->declared++ : 1 + below(life, count - 1)]);
 	if (strchr(act->spec, '@') && act->mode != 0666)
 		act->mode = 0;
+	if (life->fair && strcmp(act->spec, files[0]) == 0)
+		strcat(act->spec, ",fair");
 	return true;
+}
+
+/* Declares the other fair names, or lets somebody steer a waiter. Returns false if something else is to happen. */
+static bool steer_choose(struct life *life, const struct world *world, struct act *act)
+{
+	if (world->n_requests < 2) {
+		*act = (struct act){.kind = ACT_DECLARE, .mode = 0666};
+		strcpy(act->spec, world->n_requests ? "lock3@fair" : "lock2@fair");
+		return true;
+	}
+	const uint64_t id = below(life, 16) ? 0 : request_choose(life, world, ACT_INTERRUPT);
+
+	if (!id)
+		return false;
+	const struct request *waiter = &world->requests[id - 1];
+
+	act->kind = below(life, 2) ? ACT_FIRST : ACT_CANCEL;
+	snprintf(act->parent, sizeof(act->parent), "%.*s", (int)strcspn(waiter->who, "/"),
+		waiter->who);
+	snprintf(act->spec, sizeof(act->spec), "%.*s", (int)strcspn(waiter->spec, "+@"),
+		waiter->spec);
+	return true;
+}
+
+/* Fits an act to the fair names. Only root freezes those, since they are declared. One thread of each user gives a reason. */
+static void fair_choose(struct act *act)
+{
+	if (act->kind == ACT_FREEZE || act->kind == ACT_UNFREEZE)
+		strcpy(act->who, "root");
+	if (act->kind == ACT_OPEN && strstr(act->who, "/4") && !strstr(act->spec, "reason"))
+		strcat(act->spec, strchr(act->spec, '@') ? ",reason=backup" : "@reason=backup");
 }
 
 /* Turns an act that has just a name to a pool or a slot. Only root freezes those, since they are declared. */
@@ -340,7 +385,8 @@ struct act life_choose(struct life *life, const struct world *world)
 {
 	struct act act = act_begin(life, world);
 
-	if (life->named && declare_choose(life, &act))
+	if ((life->fair && steer_choose(life, world, &act)) ||
+		(life->named && declare_choose(life, &act)))
 		return act;
 	switch (act.kind) {
 	case ACT_OPEN: open_choose(life, world, &act); break;
@@ -373,6 +419,8 @@ struct act life_choose(struct life *life, const struct world *world)
 		target_choose(life, &act);
 	if (act.kind == ACT_FREEZE || act.kind == ACT_UNFREEZE)
 		key_choose(life, act.spec);
+	if (life->fair)
+		fair_choose(&act);
 	if (!life->watchless)
 		job_choose(&act);
 	return act;
@@ -427,6 +475,8 @@ void life_do(struct world *world, const struct act *act)
 	case ACT_ACK: acks(world, act->who, act->spec); break;
 	case ACT_OUTCOME: concludes(world, act->id, act->outcome); break;
 	case ACT_DECLARE: declare(world, act); break;
+	case ACT_CANCEL: cancels(world, act->who, act->spec, act->parent); break;
+	case ACT_FIRST: promotes(world, act->who, act->spec, act->parent); break;
 	case ACT_ADVANCE: advance(world, act->ms); break;
 	case ACT_STALL: stall(world, act->ms); break;
 	case ACT_SUSPEND: suspended(world, act->ms); break;

@@ -25,6 +25,8 @@ enum act_kind {
 	ACT_ACK,
 	ACT_OUTCOME,
 	ACT_DECLARE,
+	ACT_CANCEL, /* of the waiter of act::parent */
+	ACT_FIRST,
 	ACT_ADVANCE, /* from here on time passes */
 	ACT_STALL,
 	ACT_SUSPEND,
@@ -49,6 +51,9 @@ struct life {
 	uint64_t again; /* the request that was interrupted last; 0: none */
 	bool watchless; /* no request has `overdue`, and there are no marks, early outcomes or commands about jobs */
 	bool named; /* it also declares and uses the pools `db` and `rig`, which have named slots */
+	/* With `named`: `rig`, `lock2` and `lock3` are fair, and waiters have reasons, are cancelled and are put first. */
+	bool fair;
+	bool fair_groups;  /* groups ask for those names too */
 	unsigned declared; /* how many of their files it has created at its beginning */
 };
 

@@ -132,7 +132,7 @@ static bool has_failed(const struct model *model, const struct cooling *cooling)
 	return cooling->outcome != OUTCOME_EXIT;
 }
 
-static bool cools(const struct model *model, const struct asker *asker)
+bool model_cools(const struct model *model, const struct asker *asker)
 {
 	for (int i = 0; i < MODEL_NAMES; i++)
 		if (asker->asked.every_ms && (asker->names & 1U << i) &&
@@ -206,7 +206,7 @@ static bool has_room(const struct model *model, const struct asker *asker, unsig
 	for (const struct asker *a = model->askers; a < model->askers + model->count; a++) {
 		if (!(a->names & name))
 			continue;
-		if (a->stage == STAGE_WAITS && a < asker && !cools(model, a) &&
+		if (a->stage == STAGE_WAITS && a < asker && !model_cools(model, a) &&
 			!model_overtakes(model, asker, a))
 			return false;
 		if (a->stage != STAGE_HOLDS)
@@ -276,7 +276,7 @@ static unsigned names_ahead(const struct model *model, unsigned names)
 	unsigned seen = 0, more = names;
 
 	for (const struct asker *a = model->askers; a < model->askers + model->count; a++) {
-		if (a->stage != STAGE_WAITS || cools(model, a))
+		if (a->stage != STAGE_WAITS || model_cools(model, a))
 			continue;
 		if (model_queues(a) & names & ~seen)
 			more |= names_with_spared(model, a);
@@ -307,7 +307,7 @@ bool model_spares(const struct model *model, const struct asker *asker)
 		if ((asker->names & ~asker->pools & 1U << i) && !fits_beside(model, asker, 1U << i))
 			return false;
 	return (names_ahead(model, names_with_spared(model, asker)) & dying_names(model)) &&
-		(asker->ripe || !cools(model, asker));
+		(asker->ripe || !model_cools(model, asker));
 }
 
 void model_give_up(struct model *model, struct asker *asker)
@@ -346,7 +346,7 @@ static bool can_have_all(const struct model *model, const struct asker *asker)
 static bool fits(const struct model *model, const struct asker *asker, unsigned *chosen)
 {
 	return asker->stage == STAGE_WAITS && !model_frozen(model, asker->names, asker) &&
-		!cools(model, asker) && can_have_all(model, asker) &&
+		!model_cools(model, asker) && can_have_all(model, asker) &&
 		model_choose(model, asker, chosen);
 }
 
@@ -398,6 +398,7 @@ void model_settle(struct model *model)
 
 	while (again) {
 		again = false;
+		model_arrange(model);
 		for (int i = 0; i < model->count && !again; i++)
 			if (model->askers[i].stage == STAGE_WAITS)
 				again = settle_one(model, &model->askers[i]);

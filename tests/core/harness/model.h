@@ -34,6 +34,7 @@ struct asker {
 	bool spared;   /* its time is up, but it waits for the end of a dying hold */
 	bool job;      /* it asked with `overdue` or `every`, or such a request has re-entered it */
 	bool replaced; /* by a later one with `latest` */
+	bool first;    /* it was put first */
 	unsigned slots[MODEL_NAMES]; /* a bit for each number that it has there */
 	unsigned names;              /* a bit for each */
 	unsigned pools;              /* those of its names that have named slots */
@@ -46,7 +47,8 @@ struct asker {
 };
 
 struct model {
-	struct asker askers[MODEL_ASKERS]; /* in the order they came */
+	struct asker
+		askers[MODEL_ASKERS]; /* in the order they came, unless model_place.c moves one */
 	int count;
 	struct frozen {
 		uint64_t thaws, armed; /* NEVER: not frozen */
@@ -87,6 +89,7 @@ struct model {
 	const struct world *order;
 	unsigned declared,
 		restricted;        /* names with a file, and those of them that admit only root */
+	unsigned fair;             /* names that are declared so */
 	int64_t epoch_ms;          /* the time of day at which the clocks began */
 	uint64_t now, slept, arms; /* milliseconds; CLOCK_BOOTTIME is the sum */
 	uint64_t failed;           /* jobs, since the last restart */
@@ -117,6 +120,15 @@ unsigned model_names(const char *spec);
 
 /* Does an ACT_DECLARE. */
 void model_declare(struct model *model, const struct act *act, uint64_t id);
+
+/* Does an ACT_CANCEL or an ACT_FIRST. */
+void model_steer(struct model *model, const struct act *act, uint64_t id);
+
+/* Brings the waiters for each fair name into their order. */
+void model_arrange(struct model *model);
+
+/* Returns true if a waiter has to wait for the end of a cooldown. */
+bool model_cools(const struct model *model, const struct asker *asker);
 
 /* Sets the pools of a new asker, and adds them to its names. */
 void model_complete(const struct model *model, struct asker *asker);

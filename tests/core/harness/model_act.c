@@ -51,6 +51,7 @@ static struct asker *asker_add(struct model *model, const struct act *act)
 	if (asker->lease && asker->asked.ttl_ms == TIME_NONE)
 		asker->asked.ttl_ms = ms_of(act->ttl);
 	model_complete(model, asker);
+	asker->reason = *asker->asked.reason ? "backup" : NULL; /* the only one in a spec */
 	asker->job = asker->asked.overdue_ms || asker->asked.every_ms;
 	if (!asker->asked.owner[0])
 		strncpy(asker->asked.owner, act->who, strcspn(act->who, "/"));
@@ -425,6 +426,8 @@ void model_do(struct model *model, const struct act *act, uint64_t id)
 	case ACT_FORGET: model_command(model, act, id); break;
 	case ACT_OUTCOME: model_outcome(model, act, id); break;
 	case ACT_DECLARE: model_declare(model, act, id); break;
+	case ACT_CANCEL:
+	case ACT_FIRST: model_steer(model, act, id); break;
 	case ACT_ADVANCE: model_advance(model, act->ms); break;
 	case ACT_STALL: model->now += act->ms; return;
 	case ACT_SUSPEND: model->slept += act->ms; break;

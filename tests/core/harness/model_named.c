@@ -37,6 +37,7 @@ void model_declare(struct model *model, const struct act *act, uint64_t id)
 	if (err != OK)
 		return;
 	model->declared = (model->declared & ~name) | (act->mode ? name : 0);
+	model->fair |= strstr(act->spec, "fair") ? name : 0;
 	model->restricted = (model->restricted & ~name) | (act->mode == 0644 ? name : 0);
 }
 

@@ -87,7 +87,8 @@ static void check_answers(const struct effects *fx)
 		const struct answer *one = &fx->answers[i];
 
 		CHECK(one->record < (int)fx->n_records);
-		if (one->record < 0)
+		if (one->record < 0 || fx->records[one->record].kind == RECORD_CANCEL ||
+			fx->records[one->record].kind == RECORD_FIRST)
 			continue;
 		if (one->err == OK) {
 			CHECK(record_is_state(fx->records[one->record].kind));

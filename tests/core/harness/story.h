@@ -28,6 +28,7 @@ struct request {
 	uint64_t token;                     /* once it is granted */
 	uint64_t id;                        /* of its claim */
 	uint64_t queued_ns, interrupted_ns; /* for world_survive() */
+	bool first;                         /* likewise */
 	uint32_t outcome;                   /* that its holder has reported */
 	enum hold_kind hold;                /* of a lock on a file */
 	struct locker locker;
@@ -90,6 +91,10 @@ uint64_t freezes(struct world *world, const char *who, const char *name, const c
 uint64_t unfreezes(struct world *world, const char *who, const char *name);
 uint64_t forgets(struct world *world, const char *who, const char *name);
 uint64_t acks(struct world *world, const char *who, const char *name);
+
+/* `who` cancels the first waiter of the process of `whom` at a name, or puts it first. */
+uint64_t cancels(struct world *world, const char *who, const char *name, const char *whom);
+uint64_t promotes(struct world *world, const char *who, const char *name, const char *whom);
 
 /* The same with leases: one is taken, renewed by name, opened to be renewed, removed. A TTL in the spec comes first. */
 uint64_t takes(struct world *world, const char *who, const char *spec, const char *ttl);

@@ -55,7 +55,9 @@ static void requeue(struct world *world, const struct request *request)
 		.spec = &spec,
 		.hold = request->lease ? HOLD_LEASE : HOLD_OPEN,
 		.id = (uint64_t)(request - world->requests) + 1,
-		.since_ns = request->queued_ns};
+		.since_ns = request->queued_ns,
+		.first = request->first,
+		.incomplete = true};
 
 	if (request->lease) {
 		CHECK(lease_parse(request->spec, strlen(request->spec), &spec) == OK);
@@ -117,8 +119,12 @@ void world_survive(struct world *world)
 	replayed(world);
 	adopt(world);
 	recovered(world);
-	while ((request = next_waiting(world, request)))
+	world_begin(world);
+	while ((request = next_waiting(world, request))) {
 		requeue(world, request);
+		world_flush(world);
+	}
+	world_commit(world);
 }
 
 void world_orphan(struct world *world)

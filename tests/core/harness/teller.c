@@ -29,6 +29,7 @@ static const char *const err_words[] = {
 	[ERR_NO_MEMORY] = "ERR_NO_MEMORY",
 	[ERR_CORRUPT] = "ERR_CORRUPT",
 	[ERR_SUPERSEDED] = "ERR_SUPERSEDED",
+	[ERR_CANCELLED] = "ERR_CANCELLED",
 };
 
 void tell(struct world *world, const char *format, ...)
@@ -125,6 +126,11 @@ void tell_record(struct world *world, const struct record *r)
 		break;
 	case RECORD_ACK:
 		tell(world, "%s: uid %u acknowledged by %s", r->names, r->job_user - 1, r->owner);
+		break;
+	case RECORD_CANCEL:
+	case RECORD_FIRST:
+		tell(world, "%s: %s of %s by uid %u", r->names, record_kind_word(r->kind), r->owner,
+			r->by_uid);
 		break;
 	case RECORD_OUTCOME:
 	case RECORD_JOB_FORGET:
