@@ -117,6 +117,21 @@ boards() { # NAME of the pool
 	no bash -c ': >"$1@take=4"' bash "$L/$1"; no bash -c ': >"$1@shared"' bash "$L/$1"
 	printf '%s\n' "named $1 pair b,c" "named $1 one d" >>"$T/visits"
 }
+# Since format 10: a fair name, waiters that are cancelled and put first, a waiter's reason, and a wait that a freeze ends.
+places() { # NAME
+	local pids=() pid reason
+	: >"$M/declared/$1@fair"; : >"$M/leases/$1@ttl=720h"
+	for reason in cancelled frozen 'first%2C at last'; do
+		: 2>/dev/null >"$M/leases/$1@ttl=720h,timeout=1m,reason=$reason" &
+		pids+=($!)
+		until grep -q "\"pid\":$!," "$M/status/$1.json"; do sleep 0.05; done
+	done
+	rm "$L/$1@waiter=${pids[0]}"; echo "$1@waiter=${pids[2]} first" >"$M/renew"
+	rm "$M/leases/$1"; echo 1s >"$M/freezes/$1"; rm "$M/freezes/$1"
+	for pid in "${pids[@]}"; do wait "$pid" || :; done
+	echo "fair $1" >>"$T/visits"
+}
+((format < 10)) || places queued1
 if ((format >= 9)); then
 	boards board1
 	user bash -c 'for i in {2..40}; do : >"$1/fleet-$i@overdue=399d"; done' bash "$L" # this user watches build too

@@ -75,6 +75,7 @@ kept() {
 			is "$1: its 30 days" yes "$( ((left > ttl - 600000 && left <= ttl)) && echo yes || echo "$left")"
 			;;
 		slot) is "$1: the slot at $name" "$owner" "$(member "$(<"$M/status/$name.json")" slot)" ;;
+		fair) is "$1: $name is fair" true "$(member "$(<"$M/status/$name.json")" fair)" ;;
 		named) # POOL LABEL SLOTS
 			is "$1: the slots of $owner in $name" "$uid" \
 				"$(sed -E 's/.*"slot_names":\{[^[]*\[([^]]*)\].*/\1/; s/"//g' "$M/leases/$name@owner=$owner")"

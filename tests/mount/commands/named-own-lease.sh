@@ -37,3 +37,31 @@ let_go "$holder"
 
 code 64 declare board.10.0.0.5:22
 told "board.10-0-0-5-22"
+
+# ---- a script that has one of its user's leases in a pool may use the pool's name ----
+named_pool rig a b c
+install /dev/stdin leases.sh <<'END'
+#!/bin/bash
+for name in "${@:2}"; do lokt lock "$name" 10m || exit; done
+: >"got.$1"
+until [ -e "end.$1" ]; do sleep 0.05; done
+lokt renew rig 10m
+renewed=$?
+lokt unlock rig
+echo "$renewed $?" >"codes.$1"
+END
+
+# script_codes NAME: lets that script renew and release, and prints the two exit codes.
+script_codes() {
+	: >"end.$1"
+	wait_until 10 test -s "codes.$1" && cat "codes.$1"
+}
+
+./leases.sh any rig >/dev/null &
+wait_until 10 test -e got.any || fail "the first script gets no lease"
+./leases.sh two rig.b rig.c >/dev/null 2>&1 &
+wait_until 10 test -e got.two || fail "the second script gets no leases"
+code 64 renew rig
+same "the script with one lease" "0 0" "$(script_codes any)"
+same "the script with two" "64 64" "$(script_codes two)"
+same "the leases that are left" '["b","c"]' "$(status rig '[.holders[].slot_names.rig[]]' -c)"

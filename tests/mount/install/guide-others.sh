@@ -203,19 +203,3 @@ as "$bob" lokt guard backup --try -- ./backup.sh 2>>output
 same "the colleague's backup" 4 $?
 check "root's backup" lokt guard backup --try -- ./backup.sh
 ran_is "the declared name" backup
-
-# ---- a pool of GPUs: each job gets cards that no other user has ----
-printf '#!/bin/sh\necho "$CUDA_VISIBLE_DEVICES" >>ran\n' | install /dev/stdin train.py
-declares gpu
-hold_as "$ada" holder gpu@slots=4
-gives 0 "$bob" "lokt guard gpu --slots 4 -- sh"
-check "two cards" as "$carol" sh -c "$(recipe 'lokt guard gpu --slots 4 -- sh' | sed 's/--slots 4/& --take 2/')"
-check "without --slots" as "$bob" sh -c "$(recipe 'lokt guard gpu --slots 4 -- sh' | sed 's/--slots 4//')"
-refute "another size" as "$bob" lokt guard gpu --slots 8 --try -- true
-waits 1 "$bob" "$(recipe 'lokt guard gpu --slots 4 --take 4')"
-waits 2 "$carol" "$(recipe 'lokt guard gpu --slots 4 -- sh')"
-let_go "$holder"
-echo 0 >gate
-ran_is "the cards" "1 1,2 1 upgrade 0"
-declares gpu "s/ gpu / 'gpu-*' /"
-same "the pool of one host" 0 "$(as "$bob" lokt guard gpu-box -- printenv LOKT_SLOT)"

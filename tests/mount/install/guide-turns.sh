@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # suites: checked
-# Checks the guide's recipe that nests two guards to change the order in which the jobs of two users get a lock.
+# Checks the guide's two ways to change the order in which jobs get a lock: an outer guard, and a fair name.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
@@ -8,7 +8,7 @@ others_ready
 cp "$LOKT" "$T/bin/lokt"
 lokt_start allow_other
 export LOKT_MOUNT=$M PATH=$T/bin:$PATH
-for job in batch hotfix compile; do
+for job in batch hotfix; do
 	printf '#!/bin/sh\nid -u >>ran\n' | install /dev/stdin $job.sh
 done
 
@@ -31,4 +31,5 @@ order() {
 }
 
 same "an urgent job" "$ada $bob $ada $ada" "$(order "$ada":batch{,,} "$bob":hotfix)"
-same "turns" "$ada $bob $ada $ada" "$(order "$ada":compile{,,} "$bob":compile)"
+code 0 declare build --everyone --fair
+same "turns" "$ada $bob $ada $ada" "$(order "$ada":hotfix{,,} "$bob":hotfix)"

@@ -6,6 +6,7 @@
 int guard_main(int argc, char **argv);
 int lock_main(int argc, char **argv);
 int unlock_main(int argc, char **argv);
+int queue_main(int argc, char **argv);
 int renew_main(int argc, char **argv);
 int status_main(int argc, char **argv);
 int jobs_main(int argc, char **argv);

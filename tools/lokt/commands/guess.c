@@ -21,6 +21,8 @@ static const struct guess {
 	{" release free drop leave give ", "release your lease", "unlock", "NAME"},
 	{" await block ", "wait until a lock is free", "wait", "NAME"},
 	{" exec with flock do ", "run a command under a lock", "guard", "NAME -- COMMAND"},
+	{" cancel dequeue waiters ", "list the waiters, and then cancel one with --cancel PID",
+		"queue", "NAME"},
 	{" break kill steal force rm remove delete del clear revoke ", "break a lock",
 		"unlock --force", "NAME"},
 	{" extend refresh keepalive touch heartbeat ", "extend your lease", "renew", "NAME"},
@@ -106,5 +108,12 @@ bool guess_is_known(const char *word)
 
 void guess_answer(const char *word, char **rest)
 {
-	guess_say(guess_find(word), word, rest);
+	const bool ends = strcasecmp(word, "kill") == 0 || strcasecmp(word, "cancel") == 0;
+
+	if (ends && rest[0] && !rest[1] && *rest[0] && !rest[0][strspn(rest[0], "0123456789")])
+		say("there is no command '%s'; to end a running job, use kill %s; "
+		    "to cancel a waiter, name its lock:\tlokt queue NAME --cancel %s",
+			word, rest[0], rest[0]);
+	else
+		guess_say(guess_find(word), word, rest);
 }

@@ -50,6 +50,10 @@ static const struct command {
 		.name = "status",
 		.run = status_main,
 		.help = "show holders, waiters and frozen locks (also: list, ls)"},
+	{.name = "queue",
+		.run = queue_main,
+		.help = "show the waiters of a lock; cancel one, or put one first",
+		.release = 6},
 	{.name = "top", .run = top_main, .help = "show holders, waiters and events live"},
 	{.name = "stats",
 		.run = stats_main,
@@ -117,7 +121,7 @@ static const struct command {
 };
 
 #define COMMANDS (sizeof(commands) / sizeof(commands[0]))
-#define RELEASES 6
+#define RELEASES 7
 
 static void overview_print(FILE *stream)
 {

@@ -26,10 +26,10 @@ void declaration_print(const struct lock_view *status, const char *indent)
 		return;
 	const int64_t slots = declared->slots, overdue_ms = declared->overdue_ms;
 
-	prose_item(str("%srights  ", indent), "declared as %s for %s%s%s%s\n", declared->name,
+	prose_item(str("%srights  ", indent), "declared as %s for %s%s%s%s%s\n", declared->name,
 		declared_takers(declared).text,
 		str_if(slots > 0, "; %" PRId64 " slot%s", slots, str_plural(slots)),
-		str_if(declared->named, "; named slots"),
+		str_if(declared->named, "; named slots"), str_if(declared->fair, "; fair"),
 		str_if(overdue_ms > 0, "; overdue after %s", duration_text(overdue_ms)));
 	if (*declared->description)
 		prose_item(str("%sabout   ", indent), "%s\n", declared->description);

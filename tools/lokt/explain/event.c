@@ -238,6 +238,8 @@ const char *event_colour(const struct event *event)
 		{"watch", "\033[36m"},
 		{"job-forget", "\033[36m"},
 		{"ack", "\033[36m"},
+		{"cancel", "\033[33m"},
+		{"first", "\033[36m"},
 		{"outcome", "\033[36m"},
 		{"cooldown-end", "\033[2m"},
 	};

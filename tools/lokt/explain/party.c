@@ -84,7 +84,8 @@ const char *terms_text(const struct party *waiter)
 {
 	const bool waits = waiter->state == PARTY_WAITS;
 
-	return str_join(", ", str_if(waits && waiter->for_lease, "for a lease"),
+	return str_join(", ", str_if(waiter->first, "put first"),
+		str_if(waits && waiter->for_lease, "for a lease"),
 		str_if(waits && waiter->take > 1, "takes %" PRId64 " slots", waiter->take),
 		str_if(waiter->every_ms > 0, "every %s", duration_text(waiter->every_ms)),
 		str_if(waiter->retry_ms > 0, "retry %s", duration_text(waiter->retry_ms)),

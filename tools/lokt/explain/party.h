@@ -32,10 +32,10 @@ const char *numbers_text(const struct party *party, const char *name);
 const char *slots_text(const struct party *party);
 
 /* Lists the options of a waiter's request, joined by commas. Examples are "for a lease", "takes 2 slots", "every 4 min",
- * "retry 1 min", "latest" and "byte 7". */
+ * "retry 1 min", "latest", "put first" and "byte 7". */
 const char *terms_text(const struct party *waiter);
 
-/* Returns the reason that a holder gave for taking the lock, as `reason "TEXT"`, or "" if it gave none. */
+/* Returns the reason that a holder or waiter gave for wanting the lock, as `reason "TEXT"`, or "" if it gave none. */
 const char *holder_reason_text(const struct party *holder);
 
 /* Explains a hold that was inherited or has outlived its mount: "inherited from pid 12, which has ended", or "taken on an

@@ -90,7 +90,7 @@ _lokt_operand() {
 	jobs | declare) COMPREPLY=($(compgen -W "$(_lokt_names)" -- "$2")) ;;
 	guard | run | lock | renew) _lokt_value NAME "$2" ;;
 	unlock) if [[ $2 = *+* && $2 != */* ]]; then _lokt_value NAME "$2"; else _lokt_locks "$2"; fi ;;
-	status | list | ls | exists | wait | why | stats | last) _lokt_locks "$2" ;;
+	status | list | ls | queue | exists | wait | why | stats | last) _lokt_locks "$2" ;;
 	top) [[ $2 != */* ]] || _lokt_locks "$2" ;;
 	esac
 }

@@ -107,7 +107,7 @@ function __lokt_operand --argument-names command
 			else
 				__lokt_locks
 			end
-		case status list ls exists wait why stats last
+		case status list ls queue exists wait why stats last
 			__lokt_locks
 		case top
 			__lokt_locks | string match '*/*'

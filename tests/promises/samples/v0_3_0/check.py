@@ -10,7 +10,7 @@ from ..archive import history_is_there, unpack
 from ..harness import etcd, etcd_restore, load, same, sh, sh_json, until
 from ..mount import events
 from ..outputs import Outputs, Part, check
-from .kept import NOBODY, RETRIES, VISITORS, contents, jobs, last_exit, visits
+from .kept import NOBODY, PLACES, RETRIES, VISITORS, contents, jobs, last_exit, visits
 from .names import names
 from .surface import surface, surface_cluster
 
@@ -71,6 +71,7 @@ def only_runs_count() -> None:
 def slots_are_named() -> None:
     """The hold on a slot has ended with its host. The frozen slot and the leased ones are not handed out."""
     for n in 1, 2:
+        same("the pool is fair", PLACES, "; fair" in sh(f"lokt status board{n}"))
         same("the free slots", "e,f\n", sh(f"lokt guard board{n} --take 2 -w 30 --mount n -- printenv LOKT_SLOT"))
         sh(f"lokt guard board{n} --take 3 -n -- true", 2)
         sh(f"lokt unlock board{n} --owner pair")

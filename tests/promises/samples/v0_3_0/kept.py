@@ -10,8 +10,9 @@ NOBODY = "setpriv --reuid=65534 --regid=65534 --clear-groups env HOME=/mnt/home"
 
 # The sample of version 4 of the rules also has retries, and those of versions 5 and 6 all that 0.5.0 and 0.6.0 add.
 # That of version 7 has visitors, which only use the lock of a watched job, and watches that max_jobs has refused.
-# It also has pools with named slots.
-VISITORS = os.environ.get("LOKT_SAMPLE") == "rules-7"
+# It also has pools with named slots. In that of version 8 they are fair, and a waiter has been put first and cancelled.
+PLACES = os.environ.get("LOKT_SAMPLE") == "rules-8"
+VISITORS = PLACES or os.environ.get("LOKT_SAMPLE") == "rules-7"
 MAX_JOBS = 48  # in that sample
 TROUBLE = VISITORS or os.environ.get("LOKT_SAMPLE") == "rules-6"
 WATCHES = TROUBLE or os.environ.get("LOKT_SAMPLE") == "rules-5"
@@ -58,6 +59,11 @@ lokt lock reentered{n} 30d; lokt lock reentered{n} 30d --overdue-after 399d --re
 lokt declare board{n} --slots named --everyone; for slot in a b c d e f; do lokt declare board{n}.$slot --everyone; done
 lokt freeze board{n}.a 30d --reason smoke; lokt lock board{n}+with-board{n} 30d --take 2 --owner pair
 lokt lock board{n}.d 30d --owner one; lokt declare board{n}.d --remove""")
+        if PLACES:
+            sh(f"""
+lokt declare board{n} --fair; lokt guard board{n}.b --reason thesis -- true &
+until grep -q thesis m/status/board{n}.json; do sleep 0.05; done
+lokt queue board{n} --first $!; lokt queue board{n} --cancel $!; ! wait $!""")
         fleet = " ".join(f"fleet-{i}" for i in range(MAX_JOBS) if n == 1)
         sh(f"{NOBODY} sh -ec 'for name in {fleet} refused{n}; do : <m/locks/$name@overdue=399d; done'")
 

@@ -19,6 +19,9 @@ void declared_print(
 void slots_say(const struct mount *mount, const char *name, const struct records *before,
 	const struct records *after);
 
+/* Returns true, after a message, if a declaration with these terms is a named slot. Only its pool can be fair. */
+bool slot_refuses_fair(const struct records *jobs, const struct terms *terms);
+
 /* Prints how to empty each lock whose holders or waiters keep a declaration from changing. `terms` has the declared name or
  * prefix, and what the command's --slots asked for. */
 void resize_say(const struct mount *mount, const struct terms *terms);

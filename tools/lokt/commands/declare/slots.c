@@ -17,6 +17,18 @@ static bool is_pool(const struct records *jobs, const char *name)
 	return declared && declared->named;
 }
 
+bool slot_refuses_fair(const struct records *jobs, const struct terms *terms)
+{
+	char pool[NAME_MAX_LEN + 1];
+
+	if (terms->named || terms->slots > 1 || !name_pool(terms->pattern, pool) ||
+		!is_pool(jobs, pool))
+		return false;
+	say("%s is a slot, so its waiters keep the order of its pool; to make that fair:\t%s declare %s --fair",
+		terms->pattern, advice_lokt(), pool);
+	return true;
+}
+
 static void restriction_say(const struct lock_view *pool, const char *slot)
 {
 	say("%s is out of service, because it does not admit everybody whom %s admits; "

@@ -18,8 +18,9 @@
 #define ARCHIVE_FORMAT "lokt-export"
 /* The newest version of the export format. Each export states the lowest version that can express it, so an older lokt
  * either imports all of it or refuses it. Version 2 adds leases that take several slots. Version 3 adds watches,
- * declarations, and freezes with a freeze label or on a prefix. Version 4 adds pools with named slots. */
-#define ARCHIVE_VERSION 4
+ * declarations, and freezes with a freeze label or on a prefix. Version 4 adds pools with named slots, and version 5 fair
+ * names. */
+#define ARCHIVE_VERSION 5
 #define ARCHIVE_BYTES (1UL << 30)            /* the largest size of an export, in bytes */
 #define ARCHIVE_ITEMS 262144                 /* the most items in an export; see archive_items() */
 #define ARCHIVE_NUMBER_MAX ((1LL << 53) - 1) /* the highest integer that JSON carries exactly */

@@ -309,6 +309,9 @@ static void declaration_read(struct item *item, struct archive *archive)
 		!item_member(item, "named") || cJSON_IsBool(item_member(item, "named")));
 	item_require(item, "named",
 		!terms->named || (!terms->slots && !pattern_is_prefix(terms->pattern)));
+	terms->fair = json_true(item->json, "fair");
+	item_require(item, "fair",
+		!item_member(item, "fair") || cJSON_IsBool(item_member(item, "fair")));
 	if (item_member(item, "overdue_ms"))
 		terms->overdue_ms = (uint64_t)item_number(item, "overdue_ms", 1, OVERDUE_MAX_MS);
 	item_require(item, "overdue_ms", !terms->overdue_ms || !pattern_is_prefix(terms->pattern));

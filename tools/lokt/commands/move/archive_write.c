@@ -167,6 +167,8 @@ static void declaration_write(
 		text_key_u64(text, "slots", file->terms.slots);
 	if (file->terms.named)
 		text_put(text, ",\"named\":true");
+	if (file->terms.fair)
+		text_put(text, ",\"fair\":true");
 	if (file->terms.overdue_ms)
 		text_key_u64(text, "overdue_ms", file->terms.overdue_ms);
 	for (size_t i = 0; i < archive->declared_watches.count; i++)
@@ -191,6 +193,9 @@ static void declarations_write(const struct archive *archive, struct text *text)
 
 static int version_of(const struct archive *archive)
 {
+	array_each(file, &archive->declarations)
+		if (file->terms.fair)
+			return 5;
 	if (archive_has_pool(archive, NULL))
 		return 4;
 	if (archive->watches.count || archive->declarations.count ||

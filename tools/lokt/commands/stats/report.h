@@ -21,4 +21,7 @@ bool report_print(struct text *text);
 /* Prints the query's whole result as one JSON object. Returns false if there is no memory. */
 bool object_print(const struct stats_query *query);
 
+/* Runs a query about one lock, and prints for how long each user has held its slots within the period. Returns 0 or an errno. */
+int usage_print(struct stats_query *query, bool json);
+
 #endif

@@ -20,16 +20,18 @@
 
 #define WIDTH_DEFAULT 80
 
-static bool stats_parse(struct stats_query *query, bool *json, int argc, char **argv, int *code)
+static bool stats_parse(
+	struct stats_query *query, bool *json, bool *by_user, int argc, char **argv, int *code)
 {
 	const char *where = NULL, *since = NULL;
 	const struct flag flags[] = {
 		FLAG_SINCE(&since),
+		{FLAG("by-user", FLAG_ON, by_user, NULL, "show how much each user has held NAME")},
 		{FLAG("json", FLAG_ON, json, NULL, "print the figures as JSON")},
 		FLAG_MOUNT(&where),
 	};
 	struct args args = {.command = "stats",
-		.synopsis = "[NAME|PATH] [--since WHEN] [--json]",
+		.synopsis = "[NAME|PATH] [--since WHEN] [--by-user] [--json]",
 		EXAMPLE("show a week of one job's runs.", "lokt stats backup --since 7d"),
 		.about =
 			"Summarizes the log, starting with the locks that cost the most waiting. For each\n"
@@ -43,6 +45,8 @@ static bool stats_parse(struct stats_query *query, bool *json, int argc, char **
 		return false;
 	if (since && !since_take(&args, where, &query->since_ms))
 		*code = CODE_USAGE;
+	else if (*by_user && args.noperands == 0)
+		*code = args_refuse(&args, "--by-user needs the NAME of a lock");
 	else if (args.noperands > 0)
 		*code = target_settle(&query->target, &args, name_accept, where);
 	else
@@ -115,11 +119,25 @@ static int stats_run(struct stats_query *query, bool json)
 		   : output_end(CODE_OK);
 }
 
+static int usage_run(struct stats_query *query, bool json)
+{
+	cluster_warn_mount(&query->target.mount);
+	const int err = usage_print(query, json);
+
+	if (err)
+		return refusal_say(&query->target.mount, DEED_READ, "audit", err, 0);
+	if (!json)
+		coverage_print(&query->coverage, query->since_ms);
+	return output_end(CODE_OK);
+}
+
 int stats_main(int argc, char **argv)
 {
 	static struct stats_query query; /* too large for a small stack */
-	bool json = false;
+	bool json = false, by_user = false;
 	int code;
 
-	return stats_parse(&query, &json, argc, argv, &code) ? stats_run(&query, json) : code;
+	if (!stats_parse(&query, &json, &by_user, argc, argv, &code))
+		return code;
+	return by_user ? usage_run(&query, json) : stats_run(&query, json);
 }

@@ -105,6 +105,7 @@ struct known_hold {
 	uint32_t outcome; /* reported before the hold ended, or OUTCOME_NONE */
 	bool job;         /* true unless the log shows that the hold is a lease */
 	bool grant_unread;
+	uint32_t take; /* only the grant's line has it */
 };
 
 static int token_compare(const void *left, const void *right)
@@ -126,7 +127,8 @@ static struct known_hold *hold_find(const struct holds *holds, uint64_t token)
  * if it has none yet. Returns false if there is no memory. */
 static bool hold_keep(struct holds *holds, struct known_hold *hold, const struct run *run)
 {
-	const struct known_hold news = {run->token, run->outcome, !run->lease, run->grant_unread};
+	const struct known_hold news = {
+		run->token, run->outcome, !run->lease, run->grant_unread, run->take};
 
 	if (hold) {
 		*hold = news;
@@ -171,6 +173,8 @@ static bool holds_note(struct holds *holds, struct run *run)
 		return true;
 	struct known_hold *hold = hold_find(holds, run->token);
 
+	if (hold && !run->take)
+		run->take = hold->take;
 	run->grant_unread = run->state != RUN_GRANTED && (!hold || hold->grant_unread);
 	if (run->state == RUN_GRANTED || run->state == RUN_OUTCOME)
 		return hold_keep(holds, hold, run);

@@ -86,7 +86,9 @@ void names_cells(struct cells *cells, const struct row *row)
 	const struct party *holder = named_is_pool(lock) ? &nobody : lock->holder;
 
 	cell_put(text[NAMES_NAME], lock->name);
-	cell_put(text[NAMES_STATE], row_state(row));
+	cell_put(text[NAMES_STATE],
+		str_join(", ", row_state(row),
+			str_if(lock->declared && lock->declared->fair, "fair")));
 	owner_put(text[NAMES_HOLDER], holder);
 	pid_put(text[NAMES_PID], holder);
 	duration_abridge(text[NAMES_AGE], GRID_CELL, holder->age_ms);

@@ -345,7 +345,8 @@ static void waiter_print(const struct party *waiter, const char *name)
 		str_join(", ", duration_text(waiter->waited_ms), str_if(waiter->shared, "shared"),
 			terms_text(waiter),
 			str_opt(*named_slots_text(waiter, name) ? "needs " : "also needs ",
-				others_text(waiter, name))));
+				others_text(waiter, name)),
+			holder_reason_text(waiter)));
 }
 
 static void cooldown_print(const struct cooldown_view *cooldown)
