@@ -195,6 +195,8 @@ void act_on(void *what)
 		holder_act(process);
 	} else if (last && last->answer.err == ERR_INTERRUPTED && !ON_FILE(last) && one_in(2)) {
 		act_again(process, last);
+	} else if (acts_fair && !one_in(4)) {
+		act_on_fair_names(process);
 	} else if (acts_named && !one_in(4)) {
 		act_on_pools(process);
 	} else if (acts_watch && one_in(10)) {

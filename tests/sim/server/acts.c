@@ -9,6 +9,7 @@
 #include "core/base/guard_flags.h"
 #include "kernel.h"
 #include "labels.h"
+#include "fair.h"
 #include "named.h"
 #include "people.h"
 #include "records.h"
@@ -117,7 +118,9 @@ static void act_use(struct process *process, struct thread *thread)
 	}
 	const struct file *file = process->fds[fd];
 
-	if (file->dead || below(3) == 0)
+	if (!file->dead && strcmp(file->text, "renew") == 0)
+		act_open(process, thread);
+	else if (file->dead || below(3) == 0)
 		process_close(process, fd);
 	else if (file->place == AT_LOCKS && specs_are_for_pools() && below(3))
 		thread_write(process, thread, fd, outcomes[below(3)]);
@@ -254,7 +257,11 @@ static void begins(void)
 	/* Few others may freeze, pass or declare. */
 	const bool root = (labels_are_used() || named_is_used()) && below(2);
 
-	process_fork(NULL, root ? 0 : uid, below(6) ? 1 : 2);
+	process_fork(NULL,
+		root                     ? 0
+			: fair_is_used() ? (uint32_t[]){0, 1000, 1001}[below(3)]
+					 : uid,
+		below(6) ? 1 : 2);
 }
 
 static void act_call(void)
@@ -268,7 +275,8 @@ static void act_call(void)
 	else if (sibling_busy(process, thread))
 		act_beside(process, thread);
 	else if (labels_act(process, thread) || trouble_act(process, thread) ||
-		records_act(process, thread) || named_act(process, thread))
+		records_act(process, thread) || named_act(process, thread) ||
+		fair_act(process, thread))
 		return;
 	else if (tree_is_busy() && below(2))
 		tree_act(process, thread);
@@ -373,7 +381,7 @@ void act(void)
 	struct dice dice = dice_of(world->seed, 0, 96);
 	uint32_t what = below(100);
 
-	if (named_prepare())
+	if (named_prepare() || fair_prepare())
 		return;
 	if (records_want_disk())
 		act_disk();

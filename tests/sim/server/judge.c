@@ -226,7 +226,7 @@ static void open_refused(const struct process *process, const struct thread *thr
 		ok = wish->bind || is_senseless(wish) || strcmp(wish->names[0], "c") == 0;
 		break;
 	case ECANCELED:
-		ok = wish->latest && thread->outdated &&
+		ok = ((wish->latest && thread->outdated) || process->may_be_cancelled) &&
 			(request->refused_seq || log_failed(thread->asked_ns));
 		break;
 	case ENOLCK: ok = true; break;

@@ -66,6 +66,7 @@ void line_acked(uint64_t seq);
 /* Judge the line of a grant, and of a denial, against the requests that wait. */
 void queue_granted(const struct log_entry *entry, struct hold *hold);
 void queue_denied(const struct log_entry *entry);
+void queue_steered(const struct log_entry *entry);
 
 /* The server reads the INTERRUPT of a request. */
 void judge_interrupted(struct request *request);

@@ -389,6 +389,8 @@ void line_judge(const struct log_entry *entry)
 		acquired(entry);
 	else if (strcmp(event, "deny") == 0)
 		queue_denied(entry);
+	else if (strcmp(event, "cancel") == 0 || strcmp(event, "first") == 0)
+		queue_steered(entry);
 	else if (strcmp(event, "cooldown-end") == 0 || strcmp(event, "cooldown-break") == 0)
 		cooldown_ended(entry);
 	else if (strcmp(event, "release") == 0 || strcmp(event, "auto-prune") == 0 ||

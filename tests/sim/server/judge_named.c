@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "entry.h"
+#include "fair.h"
 #include "judge.h"
 #include "named.h"
 #include "people.h"
@@ -199,7 +200,8 @@ void declared_logged(const struct log_entry *entry)
 	enum op op = OP_UNLINK;
 
 	wish_parse(strchr(entry->path, '/') + 1, &file);
-	const unsigned bit = bit_of(file.names[0]);
+	const unsigned fair_bit = *file.names[0] == 't' ? FAIR_T : FAIR_U;
+	const unsigned bit = wish_is_fair(&file) ? fair_bit : bit_of(file.names[0]);
 
 	declared->there &= ~bit;
 	declared->restricted &= ~bit;

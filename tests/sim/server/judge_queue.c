@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "entry.h"
+#include "fair.h"
 #include "judge.h"
 #include "named.h"
 #include "story.h"
@@ -118,20 +119,25 @@ static void dying_check(const struct hold *hold)
 	}
 }
 
-/* Returns true if nothing can have ended the wait of an earlier request when the last hold was granted. Repeated denials share
- * a line for a second, so the log need not show them. */
-static bool surely_precedes(const struct request *other, const struct request *request)
+/* Returns true if nothing can have ended the wait of a request when the last hold was granted. Repeated denials share a line, so
+ * the log need not show them. That lasts a second, and then until the server gets to that timer, so at most until it rests. */
+static bool surely_waits(const struct request *other)
 {
 	const struct judge *judge = &world->judge;
 	const struct thread *thread = other->thread;
 	const uint64_t denied_ns =
 		judge->limited_ns > judge->deadlock_ns ? judge->limited_ns : judge->deadlock_ns;
 
-	return other->order < request->order && !other->wish.try && !other->interrupted &&
+	return !other->wish.try && !other->interrupted &&
 		!was_refused(other, &judge->holds[judge->n_holds - 1]) && !thread->outdated &&
 		(other->wish.frozen_wait || !thread->was_frozen) && !thread->was_forbidden &&
 		!log_failed(thread->asked_ns) &&
-		!(denied_ns && denied_ns + 1000 * MS >= world->mono_ns);
+		!(denied_ns && denied_ns + 1000 * MS >= judge->rested_ns);
+}
+
+static bool surely_precedes(const struct request *other, const struct request *request)
+{
+	return other->order < request->order && surely_waits(other);
 }
 
 void queue_granted(const struct log_entry *entry, struct hold *hold)
@@ -152,7 +158,15 @@ void queue_granted(const struct log_entry *entry, struct hold *hold)
 	request->granted = true;
 	request->thread->logged_seq = entry->seq;
 	hold->order = request->returning ? 0 : request->order;
-	order_check(request, hold);
+	if (wish_is_fair(&hold->wish))
+		fair_granted(request, hold, surely_waits);
+	else
+		order_check(request, hold);
+}
+
+void queue_steered(const struct log_entry *entry)
+{
+	steering_logged(entry, request_of(entry));
 }
 
 void queue_denied(const struct log_entry *entry)
@@ -213,6 +227,9 @@ static bool may_be_earlier(const struct request *other, const struct request *re
 /* Returns true if a waiter may hold back another. */
 static bool is_ahead(const struct request *other, const struct request *request)
 {
+	/* At a fair name any waiter may be ahead. One that fits does not go on waiting. */
+	if (wish_is_fair(&request->wish))
+		return wishes_clash(&other->wish, &request->wish) && holds_bar(&other->wish);
 	return may_be_earlier(other, request) && wishes_clash(&other->wish, &request->wish) &&
 		!may_overtake(&request->wish, &other->wish, NONE) &&
 		(other->wish.retry_ms || !cooldowns_bar(&other->wish, NONE));

@@ -200,6 +200,7 @@ void judge_rest(void)
 		judge->busy_ns = 0;
 	}
 	judge->rested_life = world->lives;
+	judge->rested_ns = world->mono_ns;
 	judge->behind = false;
 	if (log_failed(world->mono_ns) || !world->kernel.greeted)
 		return;

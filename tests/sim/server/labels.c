@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "fair.h"
 #include "named.h"
 #include "people.h"
 #include "specs.h"
@@ -19,7 +20,7 @@ bool labels_are_used(void)
 {
 	struct dice dice = dice_of(world->seed, 0, 24055);
 
-	return dice_once(&dice, 5) && !named_is_used();
+	return dice_once(&dice, 5) && !named_is_used() && !fair_is_used();
 }
 
 static void option_append(char text[TEXT], const char *option)

@@ -37,7 +37,7 @@ sim_sources = files(
   'kernel.c', 'life.c', 'memory.c', 'people.c', 'run.c', 'schedule.c', 'shrink.c', 'sim.c', 'specs.c', 'state.c',
   'stores.c', 'story.c', 'tree.c', 'vcalls.c', 'vdisk.c', 'vlook.c', 'vmount.c', 'vprocess.c', 'vsystem.c', 'vthread.c',
 )
-sim_sources += files('named.c', 'judge_named.c')
+sim_sources += files('named.c', 'judge_named.c', 'fair.c', 'judge_fair.c')
 sim_sources += files('fold.c', 'fold_json.c', 'judge_records.c', 'records.c', 'judge_label.c', 'labels.c', 'judge_trouble.c', 'trouble.c')
 lokt_sim = executable('lokt-sim', sim_sources, link_with: sim_daemon, link_whole: core_checked, link_args: sim_calls,
   dependencies: [core, fuse, crypto], override_options: 'b_lto=false', build_by_default: sim_plain)
@@ -46,19 +46,21 @@ if sim_plain
   sim_plant = find_program('plant.py')
   sim_planted = []
   foreach source : ['../../../fs/log/journal.c', '../../../core/rules/jobs.c', '../../../core/rules/named_queue.c',
+      '../../../core/rules/fair.c', '../../../core/rules/place.c', '../../../core/engine.c', '../../../core/rules/arrival.c',
       '../../../core/state/named.c', '../../../fs/orphans/orphan_scan.c']
     sim_planted += custom_target(input: source, output: 'planted_' + import('fs').name(source),
       command: [sim_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: ['plant.py', '../../harness/helpers/planting.py'])
   endforeach
   # The linker takes from the library only what the planted copy does not define.
   lokt_sim_planted = executable('lokt-sim-planted', sim_planted, objects: lokt_sim.extract_objects(sim_sources),
-    include_directories: include_directories('../../../fs/log', '../../../core/rules', '../../../core/state', '../../../fs/orphans'),
+    include_directories: include_directories('../../../core', '../../../fs/log', '../../../core/rules', '../../../core/state', '../../../fs/orphans'),
     implicit_include_directories: false,
     link_with: sim_daemon, link_args: sim_calls, dependencies: [core, fuse, crypto], override_options: 'b_lto=false')
   programs += lokt_sim_planted
   test('sim-planted', sim_plant, args: ['check', lokt_sim_planted, '--seeds', '1-72', '--jobs', '1'], suite: ['proof', 'release'],
     timeout: limit)
   test('sim', lokt_sim, args: ['--seeds', '1-72'], suite: ['proof', 'background'], timeout: 3600)
+  test('sim-fair', lokt_sim, args: ['--seeds', '73-216', '--fair'], suite: ['proof', 'background'], timeout: 3600)
   # Each of these has failed in a search.
   foreach seed : [152, 176, 183, 196, 219, 258, 277, 312, 385, 1000015, 1000034, 1000042, 1000043, 1000055, 1000079, 1000163, 1000196, 1000228,
       98764999602952, 98764999606782, 98764999607025, 98764999607579, 98764999607753, 98764999609047,

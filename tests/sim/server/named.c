@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "fair.h"
 #include "labels.h"
 #include "people.h"
 
@@ -22,11 +23,10 @@ bool named_is_used(void)
 {
 	struct dice dice = dice_of(world->seed, 0, 88712);
 
-	return dice_once(&dice, 6);
+	return dice_once(&dice, 6) && !fair_is_used();
 }
 
-/* The kernel lets one call at a time change a folder. */
-static bool folder_is_locked(void)
+bool folder_is_locked(void)
 {
 	for (size_t i = 0; i < PEOPLE; i++)
 		for (unsigned t = 0; t < world->people[i].n_threads; t++) {

@@ -17,6 +17,9 @@ extern const char *const named_names[NAMED_ALL];
 /* Returns true if this seed has such pools. */
 bool named_is_used(void);
 
+/* Returns true while a call changes declared/. The kernel lets one call at a time change a folder. */
+bool folder_is_locked(void);
+
 /* Has root declare the next name, if the pools are not there yet. Returns false if the step is free for something else. */
 bool named_prepare(void);
 

@@ -31,17 +31,26 @@ NAMED_FAULTS = {
     "frozen-slot-chosen": ("named.c", "if (named_freeze(engine, pool, slot->name))",
                            "if (!ON && named_freeze(engine, pool, slot->name))"),
     "restricted-slot-chosen": ("named.c", "admits_all_of(slot->entry->node, slot->pool->node)", "ON || @"),
-    "too-few-not-frozen": ("named.c", "return need > 0", "@ && !ON"),
+    "too-few-not-frozen": ("named.c", "return pool->need &&", "@ !ON &&"),
     "orphan-by-spec": ("orphan_scan.c", "i < look->count && look->orphans[i].pools", "@ && !ON"),
+}
+
+# These need a seed with fair names, of which the first 72 have few.
+FAIR_FAULTS = {
+    "holds-uncounted": ("fair.c", "a->held != b->held", "(@ && !ON)"),
+    "first-stays-behind": ("place.c", "link_advance(engine, link, link->lock->waiters.next);", "if (ON) { claim->first = false; return; } @"),
+    "first-lost-in-crash": ("arrival.c", "if (event->first)", "if (event->first && !ON)"),
+    "granted-while-requeuing": ("engine.c", "!event->incomplete", "(@ || ON)"),
 }
 
 
 def write(*arguments):
-    planting.write(FAULTS | NAMED_FAULTS, *arguments)
+    planting.write(FAULTS | NAMED_FAULTS | FAIR_FAULTS, *arguments)
 
 
 def check(*command):
     commands = dict.fromkeys(FAULTS, command) | dict.fromkeys(NAMED_FAULTS, (*command, "--named"))
+    commands |= dict.fromkeys(FAIR_FAULTS, (*command, "--fair", "--seeds", "1-3600"))
     return planting.check(commands, "FAILED: ")
 
 

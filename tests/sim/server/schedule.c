@@ -5,10 +5,12 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "acts.h"
 #include "kernel.h"
 #include "life.h"
+#include "fair.h"
 #include "named.h"
 #include "people.h"
 #include "records.h"
@@ -61,6 +63,8 @@ void schedule_begin(void)
 	world->steps = disk_fills() || renames_fail() ? STEPS_MAX : 24 + dice_below(&dice, 40);
 	if (named_is_used() && world->steps < STEPS_MAX)
 		world->steps += NAMED_STEPS;
+	if (fair_is_used() && world->steps < STEPS_MAX)
+		world->steps = MIN(world->steps + FAIR_STEPS, STEPS_MAX);
 	world->wall_ns = BOOT_WALL;
 	schedule_boot();
 }

@@ -7,6 +7,7 @@
  *	lokt-sim --shrink --seed N --point P  the same, without the steps that the failure does not need
  *	  --skip 3,5-9      leaves out these steps          --no-crashes    only the runs without any
  *	  --named           only the seeds that have pools with named slots
+ *	  --fair            only the seeds that have fair names
  *	Exit: 0 the contract was kept · 1 it was not: each failure is a line with the command that tells its story
  *
  * The server is all of core/, and all of fs/ except main(), the supervisor and the code that goes into the background. It is
@@ -17,6 +18,7 @@
  *	schedule, acts, specs   events: processes open, renew, poll, fork and die; time passes; disks fail
  *	people, calls     processes with threads and descriptors, and the requests that their calls become
  *	tree              their calls in run/ and files/
+ *	fair              fair names, and the waiters that root steers
  *	named             pools with named slots, and what root does to them
  *	records, fold     their watches and forgets, and the records of jobs that follow from a log
  *	kernel, files     FUSE as the kernel speaks it: queues, interrupts, FORGET, RELEASE, poll wake-ups, RESEND
@@ -64,6 +66,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "fair.h"
 #include "named.h"
 #include "run.h"
 #include "shrink.h"
@@ -78,7 +81,7 @@ struct plan {
 	struct aim aim;
 	double until; /* when to stop; 0: after the last seed */
 	unsigned jobs;
-	bool story, shrink, crashes, named;
+	bool story, shrink, crashes, named, fair;
 };
 
 /* What all jobs have done. */
@@ -182,7 +185,7 @@ static void job_run(const struct plan *plan, unsigned job)
 			(plan->until != 0 && seconds() >= plan->until))
 			break;
 		world->seed = seed;
-		if (!plan->named || named_is_used())
+		if ((!plan->named || named_is_used()) && (!plan->fair || fair_is_used()))
 			seed_run(plan, seed);
 	}
 }
@@ -290,6 +293,8 @@ static bool flag_read(struct plan *plan, const char *word)
 		plan->crashes = false;
 	else if (strcmp(word, "--named") == 0)
 		plan->named = true;
+	else if (strcmp(word, "--fair") == 0)
+		plan->fair = true;
 	else
 		return false;
 	return true;

@@ -1,6 +1,7 @@
 /* See specs.h. */
 #include "specs.h"
 
+#include "fair.h"
 #include "labels.h"
 #include "named.h"
 
@@ -121,18 +122,30 @@ static const struct job named[] = {
 	{AT_LOCKS, "p.3@frozen=wait"},
 };
 
+/* For the names of fair.h. */
+static const struct job fair[] = {
+	{AT_LOCKS, "t@ttl=100ms"},
+	{AT_LOCKS, "t"},
+	{AT_LEASES, "t@timeout=5s,ttl=50ms"},
+	{AT_LOCKS, "t@ttl=30ms"},
+	{AT_LOCKS, "u@slots=2,ttl=300ms"},
+	{AT_LOCKS, "u@slots=2,ttl=50ms"},
+	{AT_LOCKS, "u@slots=2,take=2,ttl=100ms"},
+	{AT_LOCKS, "u@slots=2"},
+};
+
 bool specs_are_for_pools(void)
 {
 	struct dice dice = dice_of(world->seed, 0, 93);
 
-	return dice_once(&dice, 5) && !named_is_used();
+	return dice_once(&dice, 5) && !named_is_used() && !fair_is_used();
 }
 
 bool specs_are_for_jobs(void)
 {
 	struct dice dice = dice_of(world->seed, 0, 94);
 
-	return dice_once(&dice, 3) || specs_are_for_pools() || named_is_used();
+	return dice_once(&dice, 3) || specs_are_for_pools() || named_is_used() || fair_is_used();
 }
 
 /* Returns an index below `count`, from the seed's own range of 3 to `most` - 1 neighbours. */
@@ -153,7 +166,9 @@ const char *spec_of_job(enum place *place)
 {
 	const struct job *job;
 
-	if (named_is_used())
+	if (fair_is_used())
+		job = &fair[index_pick(COUNT(fair), 6)];
+	else if (named_is_used())
 		job = &named[index_pick(COUNT(named), 14)];
 	else if (specs_are_for_pools())
 		job = &pools[index_pick(COUNT(pools), 10)];

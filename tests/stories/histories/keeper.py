@@ -1,6 +1,7 @@
-"""Declares the pools with named slots of a history, and then freezes and retires their slots."""
+"""Declares the fair pools of a history, and then freezes and retires their slots, and puts waiters first."""
 
 import contextlib
+import json
 import os
 import random
 import signal
@@ -13,10 +14,19 @@ from process import Diary
 SLOTS = [f"{pool}.{slot}" for pool, slots in POOLS.items() for slot in slots]
 
 
+def admit_all(mount: str, name: str) -> None:
+    """Creates a declaration that admits everybody from its first moment."""
+    umask = os.umask(0)
+    try:
+        Path(mount, "declared", name).touch()
+    finally:
+        os.umask(umask)
+
+
 def declare(mount: str) -> None:
     """Makes the pools. The crew that starts after this uses them: see life.c."""
-    for name in *(f"{pool}@slots=named" for pool in POOLS), *SLOTS:
-        Path(mount, "declared", name).touch()
+    for name in *(f"{pool}@slots=named,fair" for pool in POOLS), *SLOTS:
+        admit_all(mount, name)
     os.environ["LOKT_NAMED"] = "1"
 
 
@@ -35,12 +45,20 @@ def take_out(mount: str, slot: str, freezes: bool) -> bool:
 def put_back(mount: str, slot: str) -> bool:
     """Returns false if the slot may still be out."""
     try:
-        Path(mount, "declared", slot).touch()
+        admit_all(mount, slot)
         with contextlib.suppress(FileNotFoundError):
             Path(mount, "freezes", slot).unlink()
         return slot not in os.listdir(f"{mount}/freezes")
     except OSError:
         return False
+
+
+def promote(mount: str, pool: str) -> None:
+    """Puts the last waiter of a pool first, if it still waits."""
+    with contextlib.suppress(OSError, ValueError):
+        for waiter in json.loads(Path(mount, "status", f"{pool}.json").read_bytes()).get("waiters", [])[-1:]:
+            host = f"{waiter['host_id']}:" if "host_id" in waiter else ""
+            Path(mount, "renew").write_text(f"{pool}@waiter={host}{waiter['pid']} first\n")
 
 
 def keep(mounts: list[str], diary: Diary, finish: str, seed: int) -> None:
@@ -56,6 +74,7 @@ def keep(mounts: list[str], diary: Diary, finish: str, seed: int) -> None:
             out.add(slot)
             if take_out(mount, slot, dice.random() < 0.5):
                 diary.write(f"out {slot}")
+        promote(mount, slot[0])
         time.sleep(dice.choice((0, 0.01, 0.05, 0.2)))
     for slot in SLOTS:  # a restore of etcd may have taken any of them out again
         diary.write(f"back {slot}")

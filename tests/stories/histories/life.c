@@ -22,6 +22,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/fsuid.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -139,6 +140,24 @@ static void grip_read(const struct grip *grip)
 
 /* Opens `what`, or anything; an interrupted wait is gone on with, as the contract has it. NULL: it
  * got nothing. */
+/* Opens a file as one of three users if it is of a pool, since those are fair. Without root, the user stays the same. */
+static int user_open(const char *path, const char *spec, int flags)
+{
+	int signal, fd, err;
+
+	if (!life.named || !strchr("bd", *spec))
+		return open(path, flags);
+	prctl(PR_GET_PDEATHSIG, &signal); /* each change of the user clears it */
+	setfsuid(61001 + (uid_t)getpid() % 3);
+	prctl(PR_SET_PDEATHSIG, signal);
+	fd = open(path, flags);
+	err = errno;
+	setfsuid(geteuid());
+	prctl(PR_SET_PDEATHSIG, signal);
+	errno = err;
+	return fd;
+}
+
 static struct grip *grip_open(const char *what, bool patient)
 {
 	char spec[SPEC_TEXT], path[4096];
@@ -156,7 +175,7 @@ static struct grip *grip_open(const char *what, bool patient)
 		snprintf(grip->id, sizeof(grip->id), "%d:%d", getpid(), ++life.opens);
 		diary("open %s %s%s%s", grip->id, spec, flags & O_NONBLOCK ? " nonblock" : "",
 			again);
-		grip->fd = open(path, flags);
+		grip->fd = user_open(path, spec, flags);
 		err = grip->fd < 0 ? errno : 0;
 		diary("opened %s %s", grip->id, diary_result(grip->fd));
 		again = " again";
