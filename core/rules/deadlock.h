@@ -13,7 +13,7 @@ struct engine;
 void deadlock_suspect(struct engine *engine, const struct event *event, struct effects *fx);
 
 /* Call it when a waiter has passed others, since that may have closed a cycle. The waiters that hold something are then suspected
- * again soon. Their next look could otherwise be an hour away. */
+ * again, at most once in `deadlock_ms`. Their next look could otherwise be an hour away. */
 void deadlock_passed(struct engine *engine, const struct claim *claim);
 
 /* Compares the owners of two claims of one host, by their ids. Only claims of fcntl(2) have one. Both claims must exist. */

@@ -9,8 +9,8 @@
 #include "named_queue.h"
 #include "place.h"
 
-/* The most requests of one user that stand at the front; see lets_pass(). */
-static constexpr int TURN_MAX = 4;
+/* The most requests of one user that stand at the front; see lets_pass(). Moving them costs the square of their number. */
+static constexpr int TURN_MAX = 64;
 
 /* A user who waits for a fair name. */
 struct turn {
@@ -79,7 +79,7 @@ static struct link *own_after(const struct lock *lock, const struct user *user, 
 	return link;
 }
 
-/* Returns true for a waiter that lets later ones pass. It does not use up its user's turn, so the next request follows it. */
+/* Returns true for a waiter that may not take a slot when one is free. It does not use up its user's turn, so the next request follows it. */
 static bool lets_pass(const struct engine *engine, const struct link *link)
 {
 	const struct claim *claim = link_claim(link);

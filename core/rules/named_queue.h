@@ -27,7 +27,7 @@ bool chooser_holds_back(const struct engine *engine, const struct claim *claim);
 /* Returns true if the waiters before a claim leave it enough slots of the pool at `link`. */
 bool named_fits(const struct engine *engine, const struct link *link);
 
-/* Returns at most how many free slots are left for a chooser that goes on waiting, and for all waiters behind it. */
+/* Returns an upper bound of the free slots that are left for a chooser that goes on waiting, and for all waiters behind it. */
 uint64_t named_left(const struct engine *engine, const struct link *link);
 
 /* Has the queues of the free slots of a pool looked at, since a chooser may have held their waiters back. */

@@ -9,7 +9,8 @@
 #include "deadlock.h"
 #include "queue.h"
 
-/* Moves a waiter forward in one queue, to just before `place`. It lowers link::order of those before it as far as necessary. */
+/* Moves a waiter forward in one queue, to just before `place`. link::order must grow along the queue, so it makes room by
+ * lowering that of the waiters before it. */
 static void link_advance(struct engine *engine, struct link *link, struct list *place)
 {
 	if (place == &link->place)

@@ -73,6 +73,44 @@ static void a_slot_keeps_the_order_of_its_pool(void)
 	world_destroy(w);
 }
 
+static void requests_for_a_busy_slot_leave_the_turn(void)
+{
+	struct world *w = world_create();
+	char who[16];
+
+	declares(w, "g@slots=named,fair", 0666);
+	declares(w, "g.0", 0666);
+	declares(w, "g.1", 0666);
+	opens(w, "bo/1", "g.0");
+	const uint64_t held = opens(w, "bo/2", "g");
+
+	opens(w, "bo/3", "g");
+	for (int i = 1; i <= 10; i++) {
+		snprintf(who, sizeof(who), "ada/%d", i);
+		opens(w, who, "g.0");
+	}
+	const uint64_t any = opens(w, "ada", "g");
+
+	closes_id(w, held);
+	CHECK(got(w, any, OK));
+	world_destroy(w);
+}
+
+static void latest_replaces_a_waiter_that_was_put_first(void)
+{
+	struct world *w = world_create();
+
+	opens(w, "root", "x");
+	opens(w, "ada/1", "x@latest");
+	interrupted(w, "ada/1", "x");
+	const uint64_t first = opens(w, "ada/2", "x@latest");
+
+	CHECK(got(w, promotes(w, "root", "x", "ada"), OK));
+	opens(w, "ada/3", "x@latest");
+	CHECK(got(w, first, ERR_SUPERSEDED));
+	world_destroy(w);
+}
+
 static void a_waiter_is_cancelled(void)
 {
 	struct world *w = world_create();
@@ -274,6 +312,10 @@ int main(void)
 		{"take counts while it is held", take_counts_while_it_is_held},
 		{"a group passes only its equals", a_group_passes_only_its_equals},
 		{"a slot keeps the order of its pool", a_slot_keeps_the_order_of_its_pool},
+		{"requests for a busy slot leave the turn",
+			requests_for_a_busy_slot_leave_the_turn},
+		{"latest replaces a waiter that was put first",
+			latest_replaces_a_waiter_that_was_put_first},
 		{"a waiter is cancelled", a_waiter_is_cancelled},
 		{"an owner steers its own names", an_owner_steers_its_own_names},
 		{"first passes turns, but no freeze", first_passes_turns_but_no_freeze},

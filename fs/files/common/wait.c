@@ -59,12 +59,12 @@ static uint64_t wait_place(const struct carry_wait *entry, const struct carry_pa
 
 void wait_note_first(struct daemon *daemon, uint64_t claim)
 {
-	const struct request *request =
-		engine_waiter_after(daemon->host.engine, &(uint64_t){claim - 1});
 	struct carry_head *head = daemon->carry.head;
+	uint64_t before = claim - 1; /* the first waiter after this id is the claim itself */
 
 	if (!engine_waits(daemon->host.engine, claim))
 		return;
+	const struct request *request = engine_waiter_after(daemon->host.engine, &before);
 	const uint64_t unique = request->type->unique(daemon, request);
 
 	for (uint64_t i = 1; i < head->n_waits; i++) {

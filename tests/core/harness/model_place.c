@@ -5,7 +5,7 @@
 #include "model.h"
 
 #define USERS_MAX 16
-#define TURN_MAX 4
+#define TURN_MAX 64
 
 static bool waits_at(const struct asker *asker, unsigned name)
 {

@@ -58,6 +58,8 @@ same "the log" 3 "$(count ".event == \"cancel\" and .by_uid == $UID")"
 refute "a cancelled job has run" test -e ran
 code 64 kill "$thesis"
 told "lokt queue NAME --cancel $thesis"
+code 64 cancel db "$thesis" --mount "$M"
+told "lokt queue db --cancel $thesis"
 
 # A request that a later one replaces is not cancelled.
 waits older db "$LOKT" guard db --latest -E 0 -q -- true

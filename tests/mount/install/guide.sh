@@ -3,7 +3,7 @@
 # Every block of the guide runs as it stands and prints what the guide shows, for an ordinary user and for root.
 # harness/helpers/transcript.py has the rules. readme.sh and root-install.sh run tools/install and lokt cron, and first-day.sh the timer.
 # guide-lock-files.sh protects and clears the mount point, guide-ssh.sh runs the line for ssh, and whenever.sh the Ruby.
-# named-guide.sh runs the fixture for pytest.
+# named-guide.sh runs the fixture for pytest, and the jobs for test boards. queue.sh cancels and advances real waiters.
 # guide-ci-steps.sh runs the pipeline. cluster-month.sh runs the rolling reboots, and cluster-taught-checks.sh the script that asks who leads.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
@@ -15,7 +15,7 @@ cat "$lib_tree"/tools/docs/lokt-{jobs,cron}.7.md >"$T/inserted.md"
 sed "/^## A watched cron job/r $T/inserted.md" "$lib_tree/tools/docs/README.md" >"$guide"
 # A job in the background is a stand-in, so that no check depends on the time. boot.sh tests --boot.
 # The crontab's line runs too, so the board has one more run of the backup.
-rules=(--skip '^ssh |^job_type |tools/install|systemctl --user|lokt-reboot|examples/reboots|hosts: web|runs-on|exists scheduler|here\b|crontab -l|/etc/cron.d|d=DIR|/stray|import pytest' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
+rules=(--skip '^ssh |^job_type |tools/install|systemctl --user|lokt-reboot|examples/reboots|hosts: web|runs-on|exists scheduler|here\b|crontab -l|/etc/cron.d|d=DIR|/stray|import pytest|--cancel 1316|guard board' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
 	--replace ' --boot(\n.*)\nIt comes back.*' '\1' --replace '(backup +ok +)\.' '\1..')
 # The guide shows a terminal, where `declare` leaves out the columns that are empty.
 rules+=(--replace '(--group web\n.*FREEZE)\n(.*)' '\1 SLOTS OVERDUE\n\2 - -' --replace '(SLOTS)\n(.*)' '\1 OVERDUE\n\2 -')
@@ -38,7 +38,7 @@ follow() {
 }
 
 # The sentences name flags too.
-for command in guard cron lock unlock freeze unfreeze wait stats jobs last audit mount declare; do "$LOKT" $command --help; done >help
+for command in guard cron lock unlock freeze unfreeze wait stats jobs last audit mount declare queue; do "$LOKT" $command --help; done >help
 while read -r flag; do
 	check "lokt has no flag $flag" grep -qE -e "$flag([ ,]|$)" help
 done < <(grep -v '^systemctl\|systemctl --failed\|cp --backup\|--no-pager' "$guide" | grep -oE -e '--[a-z][a-z-]+' | sort -u)
@@ -50,7 +50,7 @@ in_home=(--replace '(serves you at .*)' '\1\nlokt: the mount is inside your home
 follow_alone() {
 	export LOKT_MOUNT=$T/$1/.local/mnt/lokt
 	follow "$@" --replace /home/ada "$T/$1" --replace '(?<![\w/])ada\b' "$1" --replace '(?<=["> ])/mnt/lokt' "$LOKT_MOUNT" \
-		--replace 'sudo (lokt \w+ gpu(\.| --everyone --slots named))' '\1' \
+		--replace 'sudo (lokt \w+ "?gpu(\.| --everyone --slots named))' '\1' \
 		"${in_home[@]}" --skip '^sudo |^lokt unmount' --ignore 'lokt: commands may use another'
 }
 

@@ -40,8 +40,8 @@ told report
 
 example ./train.sh
 same "the job's slots" 0,1 "$(<train.slots)"
-example 'declare gpu'
-code 0 guard gpu --take 4 -- true
+example 'declare solver'
+code 0 guard solver --take 4 -- true
 
 example ./deploy.sh
 check "the deploy ran under its branch's lock" grep -q feature-login- deploy.saw

@@ -7,6 +7,8 @@
 #include "base/output.h"
 #include "client/mount/name.h"
 #include "client/mount/target.h"
+#include "core/base/err.h"
+#include "core/base/spec.h"
 #include "core/base/word.h"
 #include "guard/flags.h"
 #include "mount/shown_options.h"
@@ -106,14 +108,21 @@ bool guess_is_known(const char *word)
 	return guess_find(word) != NULL;
 }
 
+static bool is_pid(const char *word)
+{
+	return word && *word && !word[strspn(word, "0123456789")];
+}
+
 void guess_answer(const char *word, char **rest)
 {
 	const bool ends = strcasecmp(word, "kill") == 0 || strcasecmp(word, "cancel") == 0;
+	const bool named = rest[0] && name_check(rest[0], strlen(rest[0])) == OK && is_pid(rest[1]);
+	const char *pid = rest[named];
 
-	if (ends && rest[0] && !rest[1] && *rest[0] && !rest[0][strspn(rest[0], "0123456789")])
+	if (ends && is_pid(pid))
 		say("there is no command '%s'; to end a running job, use kill %s; "
-		    "to cancel a waiter, name its lock:\tlokt queue NAME --cancel %s",
-			word, rest[0], rest[0]);
+		    "to cancel a waiter:\tlokt queue %s --cancel %s",
+			word, pid, named ? rest[0] : "NAME", pid);
 	else
 		guess_say(guess_find(word), word, rest);
 }

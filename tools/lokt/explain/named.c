@@ -15,6 +15,7 @@
 #include "client/mount/mount.h"
 #include "client/mount/request.h"
 #include "client/view/view.h"
+#include "core/base/array.h"
 #include "core/base/spec.h"
 #include "frozen.h"
 #include "party.h"
@@ -104,41 +105,69 @@ struct slot_counts named_count(const struct lock_view *status)
 	return slots;
 }
 
+/* The status of a name that waiters need besides the pool. Each is read once, since it lists all those waiters again. */
+struct partner {
+	const char *name;
+	struct lock_view *status; /* owned, or NULL */
+	int in_service;           /* its slots, if it is a pool */
+};
+
+struct partners {
+	ARRAY(struct partner) read;
+	const struct mount *mount;
+};
+
+static struct partner partner_get(struct partners *partners, const char *name)
+{
+	array_each(partner, &partners->read)
+		if (strcmp(partner->name, name) == 0)
+			return *partner;
+	struct lock_view *status = lock_status(partners->mount, name);
+	const struct partner partner = {name, status, named_count(status).in_service};
+
+	array_add(&partners->read, partner);
+	memory_require(partners->read.failed ? nullptr : partners);
+	return partner;
+}
+
 static bool waiter_is_frozen(
-	const struct mount *mount, const struct party *waiter, const char *pool)
+	struct partners *partners, const struct party *waiter, const char *pool)
 {
 	const char *ignore = *waiter->ignore ? waiter->ignore : nullptr;
-	bool frozen = false;
 
 	view_each(name, waiter, group) {
-		if (frozen || strcmp(name->text, pool) == 0)
+		if (strcmp(name->text, pool) == 0)
 			continue;
-		struct lock_view *status = lock_status(mount, name->text);
+		const struct partner partner = partner_get(partners, name->text);
 
-		frozen = freezes_last(status, ignore) ||
-			(status && status->out == SLOT_UNDECLARED) ||
-			(named_is_pool(status) && named_count(status).in_service < waiter->take);
-		view_free(status);
+		if (freezes_last(partner.status, ignore) ||
+			(partner.status && partner.status->out == SLOT_UNDECLARED) ||
+			(named_is_pool(partner.status) && partner.in_service < waiter->take))
+			return true;
 	}
-	return frozen;
+	return false;
 }
 
 /* It stops at the first waiter that gets no free slot, so that a long queue costs few reads. */
 static void waiters_note(const struct mount *mount, struct lock_view *pool)
 {
 	const struct slot_counts slots = named_count(pool);
-	int free = slots.free;
+	struct partners partners = {.mount = mount};
+	int free_slots = slots.free;
 
 	view_each(waiter, pool, waiters) {
 		const int need = waiter_need(pool, waiter, slots.in_service);
 
-		if (free <= 0 || need == 0)
+		if (free_slots <= 0 || need == 0)
 			continue;
-		if (waiter_is_frozen(mount, waiter, pool->name))
+		if (waiter_is_frozen(&partners, waiter, pool->name))
 			waiter->frozen = true;
 		else
-			free -= need;
+			free_slots -= need;
 	}
+	array_each(partner, &partners.read)
+		view_free(partner->status);
+	array_finish(&partners.read);
 }
 
 static void freeze_inherit(struct lock_view *status, const struct freeze_view *freeze)

@@ -121,7 +121,7 @@ static void words_print(const struct usage *usage)
 	if (usage->users.count)
 		table_show(usage);
 	else
-		prose("Nobody has held %s.\n", name);
+		prose("Nobody has held %s in this period.\n", name);
 	putchar('\n');
 	if (usage->slots)
 		prose("%s was %.0f%% busy, going by the %" PRId64 " slot%s that it has now.\n",

@@ -35,6 +35,9 @@ static int queue_show(const struct target *target)
 	cluster_warn_mount(&target->mount);
 	if (status->waiters)
 		people_print_queue(status, output_colour(stdout));
+	else if (*status->slot_of)
+		printf("nobody waits for %s in particular; lokt queue %s lists those who wait for any slot\n",
+			status->name, status->slot_of);
 	else
 		printf("nobody waits for %s\n", status->name);
 	view_free(status);
@@ -136,8 +139,8 @@ int queue_main(int argc, char **argv)
 	};
 	struct args args = {.command = "queue",
 		.synopsis = "NAME [--cancel PID|--first PID]",
-		EXAMPLE("let an urgent job have the next free card.",
-			"lokt queue gpu --first 1316"),
+		EXAMPLE("take your job with pid 1316 out of the queue for a card.",
+			"lokt queue gpu --cancel 1316"),
 		.about =
 			"Lists those who wait for the lock NAME, in the order of its queue. To name a\n"
 			"waiter, give its pid as this list shows it. You may cancel your own waiters.\n"

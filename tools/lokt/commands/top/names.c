@@ -139,9 +139,11 @@ void people_cells(struct cells *cells, const struct party *person)
 	duration_abridge(text[PEOPLE_LEFT], GRID_CELL, person->left_ms);
 	number_put(text[PEOPLE_TOKEN], person->token);
 	cell_put(text[PEOPLE_MODE],
-		str_join(", ", mode_text(person),
-			str_if(*numbers, "slot%s %s", str_plural(person->take), numbers),
-			terms_text(person)));
+		person->first /* the cell is narrow, and the terms begin with that word */
+			? str_join(", ", terms_text(person), mode_text(person))
+			: str_join(", ", mode_text(person),
+				  str_if(*numbers, "slot%s %s", str_plural(person->take), numbers),
+				  terms_text(person)));
 	cell_put(text[PEOPLE_STATUS], process_state_text(person));
 	cell_put(text[PEOPLE_UID], str("%" PRId64, person->by.uid));
 	place_spell(text[PEOPLE_PLACE], person);

@@ -150,6 +150,16 @@ static const struct party *hold_choose(const struct reasons *reasons)
 	return reasons->status->holders;
 }
 
+/* Returns how many holds the advice could be about: the caller's if `own` is true, or else all. */
+static int candidates_count(const struct reasons *reasons, bool own)
+{
+	int count = 0;
+
+	view_each(holder, reasons->status, holders)
+		count += !own || caller_runs(&reasons->caller, holder);
+	return count;
+}
+
 /* /proc does not show which of several inherited holds a process keeps. */
 static bool keepers_are_mixed(const struct lock_view *status)
 {
@@ -189,7 +199,7 @@ static void release_advise(struct advice *advice, const struct reasons *reasons)
 		return;
 	}
 	/* Any of a pool's holders would do, and it is not for Lokt to choose whose job dies. */
-	if (!own && reasons->status->nholders > 1 && named_is_pool(reasons->status) &&
+	if (candidates_count(reasons, own) > 1 && named_is_pool(reasons->status) &&
 		!reasons_host_is_gone(reasons, &holder->by))
 		return;
 	stop_advise(advice, holder, &reasons->caller);

@@ -376,7 +376,8 @@ static void list_print(const struct reasons *reasons, const struct party *first)
 			holder_print(reasons, party);
 	}
 	if (count > shown)
-		prose("          and %d more\n", count - shown);
+		prose("          and %d more%s\n", count - shown,
+			str_if(first->state == PARTY_WAITS, "; lokt queue lists them all"));
 }
 
 static const char *age_text(const struct event *event)
