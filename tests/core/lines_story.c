@@ -226,11 +226,11 @@ static void settings(void)
 	world_restart(w, true, true);
 	expect_lines(w, from,
 		"{\"seq\":2,\"ts\":\"2026-01-28T20:15:12.123Z\",\"event\":\"settings\",\"uid\":0,"
-		"\"host\":\"box\",\"pid\":0,\"settings\":{\"rules\":7,\"deadlock_timeout\":"
+		"\"host\":\"box\",\"pid\":0,\"settings\":{\"rules\":8,\"deadlock_timeout\":"
 		"\"500ms\",\"max_holds\":\"16384/65536\"}}\n"
 		"{\"seq\":3,\"ts\":\"2026-01-28T20:15:12.123Z\",\"event\":\"checkpoint\","
-		"\"format\":9,\"uid\":0,\"host\":\"box\",\"pid\":0,\"next_token\":1,"
-		"\"token_limit\":1000001,\"settings\":{\"rules\":7,\"deadlock_timeout\":\"500ms\","
+		"\"format\":10,\"uid\":0,\"host\":\"box\",\"pid\":0,\"next_token\":1,"
+		"\"token_limit\":1000001,\"settings\":{\"rules\":8,\"deadlock_timeout\":\"500ms\","
 		"\"max_holds\":\"16384/65536\"},\"holds\":[],\"freezes\":[]}\n");
 	world_destroy(w);
 }
@@ -248,9 +248,9 @@ static void a_checkpoint(void)
 	world_checkpoint(w);
 	expect_lines(w, w->journal.checkpoint,
 		"{\"seq\":6,\"ts\":\"2026-01-28T20:15:12.223Z\",\"event\":\"checkpoint\","
-		"\"format\":9,\"uid\":0,"
+		"\"format\":10,\"uid\":0,"
 		"\"host\":\"box\",\"pid\":0,\"next_token\":3,\"token_limit\":1000003,"
-		"\"settings\":{\"rules\":7},\"holds\":["
+		"\"settings\":{\"rules\":8},\"holds\":["
 		"{\"ts\":\"2026-01-28T20:15:12.123Z\",\"name\":\"deploy\",\"token\":1,\"owner\":"
 		"\"alice\",\"uid\":1001,\"pid\":1001,\"mode\":\"exclusive\",\"kind\":\"open\","
 		"\"ttl_ms\":3600000,\"at_ns\":1000000000000,\"pid_start_ns\":7007,"
@@ -277,9 +277,9 @@ static void a_checkpoint_of_it_all(void)
 	world_checkpoint(w);
 	expect_lines(w, w->journal.checkpoint,
 		"{\"seq\":6,\"ts\":\"2026-01-28T20:15:13.123Z\",\"event\":\"checkpoint\","
-		"\"format\":9,"
+		"\"format\":10,"
 		"\"uid\":0,\"host\":\"box\",\"pid\":0,\"next_token\":4,\"token_limit\":1000004,"
-		"\"settings\":{\"rules\":7},\"holds\":[{\"ts\":\"2026-01-28T20:15:12.123Z\","
+		"\"settings\":{\"rules\":8},\"holds\":[{\"ts\":\"2026-01-28T20:15:12.123Z\","
 		"\"names\":[\"a\",\"b\"],"
 		"\"token\":1,\"owner\":\"alice\",\"uid\":1001,\"pid\":1001,\"mode\":\"shared\","
 		"\"kind\":\"open\",\"at_ns\":1000000000000,\"pid_start_ns\":7007},"

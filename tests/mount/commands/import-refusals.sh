@@ -49,7 +49,7 @@ rejected 1 "more than 1 GiB" huge
 printf '{"a":%.0s' {1..2000} >deep
 rejected 1 "nested more than" deep
 edited 1 ".exported_ts is missing or invalid" '.exported_ts |= rtrimstr("Z")'
-edited 1 "version 5 of the format" '.version = 5'
+edited 1 "version 6 of the format" '.version = 6'
 edited 1 ".leases[1].uid is missing or invalid" '.leases[1].uid = 0.5'
 edited 1 "exceed 2^53" '.next_token = 9007199254740000'
 for path in ../out "$T/out" dir/../../out %2E%2E/out; do

@@ -6,7 +6,7 @@
 . "$lib_tree/tests/harness/damage-lib.sh" || exit 1
 
 need jq sha256sum
-format=9
+format=10
 
 # seal PREV BODY: the line of a log whose members are BODY, after the line with the hash PREV.
 seal() {

@@ -106,6 +106,8 @@ void trouble_continue(struct process *process, struct thread *thread)
 {
 	char text[TEXT];
 
+	if (!trouble_is_used())
+		return;
 	for (int fd = 0; fd < FDS && !process->dying && thread->op == OP_NONE; fd++) {
 		const struct file *file = process->fds[fd];
 
