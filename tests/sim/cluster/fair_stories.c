@@ -68,9 +68,11 @@ static void waiters_are_steered_from_another_host(void)
 	ends(act_steer(on(2), EVENT_CANCEL, held), ERR_ABSENT);
 	succeeds(act_steer(on(2), EVENT_FIRST, urgent));
 	reload(1);
+	struct request *late = asks(3, 2, "k"); /* the queue is sorted again */
+
 	served((struct request *[]){held, NULL});
 	expect(has_reason(succeeds(urgent), "one"));
-	served((struct request *[]){urgent, turn, NULL});
+	served((struct request *[]){urgent, turn, late, NULL});
 }
 
 static void a_place_can_change(void)
