@@ -45,6 +45,8 @@ for name in sent doubted late interrupted; do
 done
 exec 5<a/run/x 6<a/run/x 7<a/run/x
 flock 5
+echo 1h >a/leases/granted
+exec 4<a/leases/granted
 etcd_pause 0
 # The first server proposes these two changes.
 kill -USR1 "$sent" "$doubted"
@@ -54,6 +56,10 @@ restart
 kill -USR1 "$late" "$interrupted"
 cat a/files/old/f >content 2>>errors &
 waiting=($!)
+# guard --grace reads its lease's line right after the grant, and takes an empty file for a lease that has ended.
+head -n 1 <&4 >line 2>>errors &
+waiting+=($!)
+exec 4<&-
 mkdir a/files/new/made 2>>errors &
 waiting+=($!)
 for fd in 7 6; do
@@ -82,6 +88,7 @@ answered sent OK
 answered late OK
 finished "${waiting[@]:0:2}"
 same "what was read" data "$(<content)"
+same "the line of a lease" granted "$(jq -r .name line)"
 same "what was written" "x x " "$(<a/files/sent) $(<a/files/late) $(<a/files/interrupted)"
 check "the folder" test -d a/files/new/made
 flock -u 5
