@@ -121,7 +121,7 @@ boards() { # NAME of the pool
 places() { # NAME
 	local pids=() pid reason
 	: >"$M/declared/$1@fair"; : >"$M/leases/$1@ttl=720h"
-	for reason in cancelled frozen 'first%2C at last'; do
+	for reason in cancelled frozen first%2Cat-last; do
 		: 2>/dev/null >"$M/leases/$1@ttl=720h,timeout=1m,reason=$reason" &
 		pids+=($!)
 		until grep -q "\"pid\":$!," "$M/status/$1.json"; do sleep 0.05; done

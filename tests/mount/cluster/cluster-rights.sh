@@ -20,7 +20,8 @@ declare -A rows=(
 	["take the lock, or a lease"]=row_take
 	["freeze it, and change that freeze"]=row_freeze
 	["lift another user's freeze"]=row_lift
-	["break another user's hold"]=row_break
+	["break another user's hold, or cancel their wait"]=row_break
+	["put a waiter first"]=row_first
 	["clear another user's cooldown"]=row_clear
 	["change the file's mode or contents"]=row_edit
 	["create, rename or remove the file"]=row_name
@@ -52,9 +53,24 @@ row_lift() {
 	may unlink EPERM "unlink:$asked/freezes/$name@uid=${other%%:*}"
 }
 
-row_break() {
+# Has another user lease the lock, and then wait for it too. Sets $waiter to the option that names that waiter.
+waiter_start() {
 	expect_as $other 'open OK' "$LEASE:$M/leases/$name"
+	wait_as $other waiter "$L/$name"
+	waiter=waiter=$(status "$name" '.waiters[0] | [.host_id // empty, .pid] | join(":")' -r)
+}
+
+row_break() {
+	waiter_start
+	may unlink EPERM "unlink:$asked/locks/$name@$waiter"
+	[ "$answer" = yes ] || rm "$L/$name@$waiter"
 	may unlink EPERM "unlink:$asked/locks/$name@token=$(status "$name" .holder.token)"
+}
+
+row_first() {
+	waiter_start
+	may write EPERM "open:wr:$asked/renew" "write:$name@$waiter first"
+	rm "$L/$name@$waiter"
 }
 
 row_clear() {

@@ -40,7 +40,7 @@ same "the first flags of guard" "--try --timeout --overdue-after" \
 	"$(lokt guard --help | sed -nE 's/^  (-., )?(--[a-z-]+).*/\2/p' | head -n 3 | xargs)"
 
 example
-for command in guard cron jobs why last status top stats audit lock renew unlock freeze unfreeze declare \
+for command in guard cron jobs why last status queue top stats audit lock renew unlock freeze unfreeze declare \
 	exists wait name prime mount doctor export import "demo mosaic" unmount; do
 	# shellcheck disable=SC2086 # words
 	example $command

@@ -15,7 +15,7 @@ cat "$lib_tree"/tools/docs/lokt-{jobs,cron}.7.md >"$T/inserted.md"
 sed "/^## A watched cron job/r $T/inserted.md" "$lib_tree/tools/docs/README.md" >"$guide"
 # A job in the background is a stand-in, so that no check depends on the time. boot.sh tests --boot.
 # The crontab's line runs too, so the board has one more run of the backup.
-rules=(--skip '^ssh |^job_type |tools/install|systemctl --user|lokt-reboot|examples/reboots|hosts: web|runs-on|exists scheduler|here\b|crontab -l|/etc/cron.d|d=DIR|/stray|import pytest|--cancel 1316|guard board' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
+rules=(--skip '^ssh |^job_type |tools/install|systemctl --user|lokt-reboot|examples/reboots|hosts: web|runs-on|exists scheduler|here\b|crontab -l|/etc/cron.d|d=DIR|/stray|import pytest|--cancel 1316|--first 1342|guard board' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'
 	--replace ' --boot(\n.*)\nIt comes back.*' '\1' --replace '(backup +ok +)\.' '\1..')
 # The guide shows a terminal, where `declare` leaves out the columns that are empty.
 rules+=(--replace '(--group web\n.*FREEZE)\n(.*)' '\1 SLOTS OVERDUE\n\2 - -' --replace '(SLOTS)\n(.*)' '\1 OVERDUE\n\2 -')
@@ -34,7 +34,7 @@ follow() {
 	count=$(env -C "$home" -u XDG_STATE_HOME -u LOKT_OWNER -u LOKT_AGENT_ID HOME="$home" PATH="$home/.local/bin:$PATH" \
 		TMPDIR="$T" PYTHONUTF8=1 BRANCH=feature/login python3 "$lib_tree/tests/harness/helpers/transcript.py" "$guide" "${rules[@]}" \
 		"${@:2}") || fail "the guide is wrong for $1"
-	same "the commands in the guide" 115 "$count"
+	same "the commands in the guide" 114 "$count"
 }
 
 # The sentences name flags too.
@@ -50,7 +50,7 @@ in_home=(--replace '(serves you at .*)' '\1\nlokt: the mount is inside your home
 follow_alone() {
 	export LOKT_MOUNT=$T/$1/.local/mnt/lokt
 	follow "$@" --replace /home/ada "$T/$1" --replace '(?<![\w/])ada\b' "$1" --replace '(?<=["> ])/mnt/lokt' "$LOKT_MOUNT" \
-		--replace 'sudo (lokt \w+ "?gpu(\.| --everyone --slots named))' '\1' \
+		--replace 'sudo (lokt \w+ gpu(\.| --everyone --slots named))' '\1' \
 		"${in_home[@]}" --skip '^sudo |^lokt unmount' --ignore 'lokt: commands may use another'
 }
 

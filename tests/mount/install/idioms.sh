@@ -30,8 +30,9 @@ idiom_add examples/agents.sh "\$sh \$examples/agents.sh ada take main.c || exit"
 options=$("$MANUAL" block lokt.5 'true >$my') || fail "lokt(5) has no lease with options"
 lease=$("$MANUAL" block lokt.5 'echo 10m >$my') || fail "lokt(5) has no script with a lease"
 idiom_add tools/docs/lokt.5.md "($(sed 1d <<<"${lease/'echo 10m >$my'/$options}"))"
-# The guide first uses gpu as a numbered pool, and then declares it with named slots. Here the second pool is called card.
+# lokt(5) uses gpu as a lock with one holder, and the guide declares it with named slots. Here that pool is called card.
 idioms=("${idioms[@]/#lokt guard gpu -- /lokt guard card -- }")
+idioms=("${idioms[@]/LOKT_SLOT_gpu/LOKT_SLOT_card}")
 
 # Only the README and lokt(5) show a lease without a label, and in no recipe for a job.
 same "leases without a label" $'README.md\ntools/docs/lokt.5.md' \

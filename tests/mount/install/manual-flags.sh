@@ -67,5 +67,5 @@ same "mount options that the help lacks" "" "$(lacking "$(grep -v 'context$' <<<
 # So has each option of a spec.
 offered=$(sed -nE '/ spec_options\[.*= \{$/,/^\};/s/^\t\{"([a-z_]+)",.*/\1/p' "$lib_tree/core/base/spec.c")
 listed=$(items lokt.5 'NAMES AND SPECS' | options)
-same "options of a spec that lokt.5 lacks" "" "$(lacking "$offered" "$listed"$'\n'"$(items lokt.5 LEASES | options)")"
+same "options of a spec that lokt.5 lacks" "" "$(lacking "$offered" "$listed"$'\n'"$({ items lokt.5 LEASES && items lokt.5 DECLARATIONS; } | options)")"
 same "options in lokt.5 that no spec has" "" "$(lacking "$listed" "$offered")"

@@ -7,7 +7,7 @@
 export LOKT_MOUNT=$M PATH=${LOKT%/*}:$PATH PYTHONPATH=$UNPACKED/usr/lib/python3/dist-packages
 /usr/bin/python3 -c 'import pytest' 2>/dev/null || skip "no pytest here"
 lokt_start
-sed -n '/^## A pool of GPUs/,/^## Some/p' "$lib_tree/tools/docs/README.md" | sed -E "s/sudo //; s,/mnt/lokt,$M," >section
+sed -n '/^## A pool of GPUs/,/^## Some/p' "$lib_tree/tools/docs/README.md" | sed -E "s/^\\$ //; s/sudo //; s,/mnt/lokt,$M," >section
 
 # taught TEXT: runs the lines of the section that begin so.
 taught() {
@@ -15,7 +15,6 @@ taught() {
 }
 
 check "the declarations" taught 'lokt declare'
-check "the cards" taught 'for card in'
 broken=GPU-8932f937
 check "the freeze" taught 'lokt freeze'
 

@@ -10,7 +10,7 @@ cat >call.py <<'END'
 import errno, fcntl, os, struct, sys
 mount, verb, spec = sys.argv[1:4]
 fd = os.open(mount + "/renew", int(os.environ.get("MODE", os.O_RDWR)))
-call = bytearray(struct.pack("I4096s", ["show", "renew", "release", "confirm", "known", "unknown"].index(verb), spec.encode()))
+call = bytearray(struct.pack("I4096s", ["show", "renew", "release", "confirm", "known", "only", "unknown"].index(verb), spec.encode()))
 if plan := os.environ.get("CRASH"):
     os.write(os.open("dying", os.O_WRONLY), plan.encode())
 try:

@@ -204,6 +204,26 @@ after_cooldown() {
 	opening cooldown@every=1h,try OK
 }
 
+before_reason() {
+	grant reason reason=a%2Cb
+	await reason.open@reason=next
+}
+after_reason() {
+	shows reason .holder.reason a,b
+	awaited reason.open .reason next
+}
+
+before_fair() { : >"$M/declared/fair@fair"; }
+after_fair() { same "$way: the fair name" true "$(status fair .declared.fair)"; }
+
+before_waiter() { lease waiter; }
+after_waiter() {
+	local waiter
+	queue waiter waiter
+	check "$way: waiter names a request behind that lease" rm "$L/waiter@waiter=$waiter"
+	refused "$waiter" ECANCELED
+}
+
 # outcome_give exit|signal, outcome_check exit|signal: the cooldown of a lease keeps the outcome of its job.
 outcome_give() {
 	lease "$1@every=1h"

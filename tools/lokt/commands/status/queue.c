@@ -139,8 +139,7 @@ int queue_main(int argc, char **argv)
 	};
 	struct args args = {.command = "queue",
 		.synopsis = "NAME [--cancel PID|--first PID]",
-		EXAMPLE("take your job with pid 1316 out of the queue for a card.",
-			"lokt queue gpu --cancel 1316"),
+		EXAMPLE("see who waits for a card, and why.", "lokt queue gpu"),
 		.about =
 			"Lists those who wait for the lock NAME, in the order of its queue. To name a\n"
 			"waiter, give its pid as this list shows it. You may cancel your own waiters.\n"
