@@ -246,6 +246,29 @@ static void a_long_reason_is_cut_between_characters(void)
 	CHECK_EQUAL(strlen(spec_of(text, &spec)->reason), REASON_MAX - 1);
 }
 
+static void a_waiter_is_named_by_its_pid(void)
+{
+	static const char *const wrong[] = {
+		"a@waiter=0", "a@waiter=x:1", "a@waiter=1:", "a@waiter=1,try"};
+	struct spec spec;
+
+	CHECK(spec_of("a@waiter=1316", &spec)->waiter.pid == 1316 && spec.waiter.host == 0);
+	CHECK(spec_of("a@waiter=3:1316", &spec)->waiter.pid == 1316 && spec.waiter.host == 3);
+	for (size_t i = 0; i < sizeof(wrong) / sizeof(*wrong); i++)
+		CHECK(spec_parse(wrong[i], strlen(wrong[i]), &(struct spec_defaults){}, &spec) !=
+			OK);
+}
+
+static void a_name_with_two_dots_is_no_slot(void)
+{
+	struct world *w = world_create();
+
+	opens(w, "ada", "g.a.b");
+	declares(w, "g@slots=2", 0666);
+	CHECK_EQUAL(redeclares(w, "g@slots=2", "g@slots=named"), OK);
+	world_destroy(w);
+}
+
 static void another_host_loads_the_places(void)
 {
 	struct world *w = cluster_create();
@@ -325,6 +348,8 @@ int main(void)
 		{"a waiter shows its reason", a_waiter_shows_its_reason},
 		{"a long reason is cut between characters",
 			a_long_reason_is_cut_between_characters},
+		{"a waiter is named by its pid", a_waiter_is_named_by_its_pid},
+		{"a name with two dots is no slot", a_name_with_two_dots_is_no_slot},
 		{"another host loads the places", another_host_loads_the_places},
 		{"slots sort as numbers", slots_sort_as_numbers},
 		{"a freeze logs the wait that it ends", a_freeze_logs_the_wait_that_it_ends},

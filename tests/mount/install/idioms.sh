@@ -305,7 +305,7 @@ same "the idioms of each file" "$(
 		1 examples/cron.sh
 		3 examples/deploy.sh
 		3 fs/files/views/readme.txt
-		25 tools/docs/README.md
+		24 tools/docs/README.md
 		3 tools/docs/lokt-cluster.7.md
 		6 tools/docs/lokt-cron.7.md
 		1 tools/docs/lokt-guard.7.md
@@ -314,7 +314,7 @@ same "the idioms of each file" "$(
 		20 tools/docs/lokt.5.md
 	END
 )" "$(printf '%s\n' "${origins[@]}" | sort | uniq -c | sed 's/^ *//')"
-same "those that take something, and those with files alone" "84 30" "${#takers[@]} $alone"
+same "those that take something, and those with files alone" "83 30" "${#takers[@]} $alone"
 
 # ---- refusals, and the end of the mount ----
 
