@@ -24,7 +24,8 @@ static void names_write(const struct link *pool, struct text *text)
 	for (const struct link *link = pool; link < claim->link + claim->links; link++)
 		if (link_is_slot(link, pool))
 			names[count++] = link->lock->name + strlen(pool->lock->name) + 1;
-	qsort(names, count, sizeof(*names), name_compare);
+	if (count > 1)
+		qsort(names, count, sizeof(*names), name_compare);
 	text_key(text, pool->lock->name);
 	text_put(text, "[");
 	for (size_t i = 0; i < count; i++) {

@@ -264,8 +264,10 @@ static void a_name_with_two_dots_is_no_slot(void)
 	struct world *w = world_create();
 
 	opens(w, "ada", "g.a.b");
-	declares(w, "g@slots=2", 0666);
-	CHECK_EQUAL(redeclares(w, "g@slots=2", "g@slots=named"), OK);
+	declares(w, "g@slots=named", 0666);
+	declares(w, "g.z", 0666);
+	CHECK(got(w, opens(w, "bo", "g"), OK));
+	CHECK(status_has(w, "\"g.z\"") && !status_has(w, "\"name\":\"a.b\""));
 	world_destroy(w);
 }
 
