@@ -188,6 +188,8 @@ for site in single cluster; do
 		LOKTFS=$NEW/loktfs options=
 		if [ $site = cluster ]; then
 			options=cluster=$event,$ETCD_OPTIONS
+			# The last release could not join once this one had raised the rules, so it holds them down until then.
+			[ "$event" != upgrade ] || { on founder && mkdir "$M" && LOKTFS=$OLD/loktfs lokt_start "$options,host=founder"; }
 			on "rival-$event" && mkdir "$M" && lokt_start "$options,host=rival"
 		fi
 		theirs=$M M=/mnt/$site-$event S=$T/$site-$event.state
@@ -196,6 +198,7 @@ for site in single cluster; do
 		export LOKT_MOUNT=$M
 		[ "$event" != upgrade ] || LOKTFS=$OLD/loktfs
 		mkdir "$M" && lokt_start "$options"
+		[ $site.$event != cluster.upgrade ] || (at founder && lokt_stop) || exit
 
 		steps begin just_before
 		$event

@@ -13,7 +13,7 @@ from typing import Any
 TIMES = r"now|.*since|expires_at|commit_time|ts|.*_ts|.*_ns|(?!ttl_|overdue_|every_|retry_).*_ms"
 IDS = r"(.*_)?(pid|token|seq|id)|h|prev|head|commit|epoch|handle|file|lock_owner"
 POSITIONS = r"lines|batches|revision|checkpoint|raft_index|(used|db)_bytes"  # how far the log and etcd have come
-MASKED = re.compile(f"{TIMES}|{IDS}|{POSITIONS}|detail|advice")
+MASKED = re.compile(f"{TIMES}|{IDS}|{POSITIONS}|detail|advice|rules")  # each release may have another version of the rules
 
 # Guard ends its labels with a random id, and each build has its own version number.
 IN_TEXTS = re.compile(r"[0-9a-f]{8,}|\d+\.\d+\.\d+")

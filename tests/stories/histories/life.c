@@ -138,8 +138,6 @@ static void grip_read(const struct grip *grip)
 		token ? strtok(token + 8, ",}") : "-", state ? state + 9 : "-");
 }
 
-/* Opens `what`, or anything; an interrupted wait is gone on with, as the contract has it. NULL: it
- * got nothing. */
 /* Opens a file as one of three users if it is of a pool, since those are fair. Without root, the user stays the same. */
 static int user_open(const char *path, const char *spec, int flags)
 {
@@ -147,17 +145,26 @@ static int user_open(const char *path, const char *spec, int flags)
 
 	if (!life.named || !strchr("bd", *spec))
 		return open(path, flags);
+	const char *name = strrchr(path, '/') + 1;
+	/* Those users may not search the folders above the mount. */
+	const int folder = open(strndupa(path, (size_t)(name - path)), O_PATH | O_CLOEXEC);
+
+	if (folder < 0)
+		return -1;
 	prctl(PR_GET_PDEATHSIG, &signal); /* each change of the user clears it */
 	setfsuid(61001 + (uid_t)getpid() % 3);
 	prctl(PR_SET_PDEATHSIG, signal);
-	fd = open(path, flags);
+	fd = openat(folder, name, flags);
 	err = errno;
+	close(folder);
 	setfsuid(geteuid());
 	prctl(PR_SET_PDEATHSIG, signal);
 	errno = err;
 	return fd;
 }
 
+/* Opens `what`, or anything; an interrupted wait is gone on with, as the contract has it. NULL: it
+ * got nothing. */
 static struct grip *grip_open(const char *what, bool patient)
 {
 	char spec[SPEC_TEXT], path[4096];
