@@ -79,7 +79,8 @@ static struct link *own_after(const struct lock *lock, const struct user *user, 
 	return link;
 }
 
-/* Returns true for a waiter that may not take a slot when one is free. It does not use up its user's turn, so the next request follows it. */
+/* Returns true for a waiter that might leave a free slot unused, because it is paused, cooling or frozen, or names its slot. It
+ * does not use up its user's turn, so the next request follows it. */
 static bool lets_pass(const struct engine *engine, const struct link *link)
 {
 	const struct claim *claim = link_claim(link);

@@ -1,9 +1,9 @@
 /* Delays the requests that arrive before a host of a cluster has read the state from etcd. The engine is still empty,
  * so they would find no file and no lease.
  *
- * After a restart of the server, requests about run/ and files/ wait for the state, as they would wait for a disk. They
- * fail with EIO only if etcd seems to be down. Other requests that need the state wait for CLUSTER_PATIENCE_MS at most.
- * A request for a lock needs no state, and waits for its commit as usual. */
+ * After a restart of the server, requests about run/ and files/ wait for the state, as they would wait for a disk. So do
+ * reads of an open lease. They fail with EIO only if etcd seems to be down. Other requests that need the state wait for
+ * CLUSTER_PATIENCE_MS at most. A request for a lock needs no state, and waits for its commit as usual. */
 #ifndef FS_LOADING_H
 #define FS_LOADING_H
 

@@ -85,7 +85,7 @@ static void requests_for_a_busy_slot_leave_the_turn(void)
 	const uint64_t held = opens(w, "bo/2", "g");
 
 	opens(w, "bo/3", "g");
-	for (int i = 1; i <= 10; i++) {
+	for (int i = 1; i < 64; i++) {
 		snprintf(who, sizeof(who), "ada/%d", i);
 		opens(w, who, "g.0");
 	}

@@ -46,7 +46,7 @@ done
 exec 5<a/run/x 6<a/run/x 7<a/run/x
 flock 5
 echo 1h >a/leases/granted
-exec 4<a/leases/granted
+exec 4<>a/leases/granted
 etcd_pause 0
 # The first server proposes these two changes.
 kill -USR1 "$sent" "$doubted"
@@ -86,16 +86,16 @@ asks "$late"
 etcd_resume 0
 answered sent OK
 answered late OK
-finished "${waiting[@]:0:2}"
+finished "${waiting[@]:0:3}"
 same "what was read" data "$(<content)"
 same "the line of a lease" granted "$(jq -r .name line)"
 same "what was written" "x x " "$(<a/files/sent) $(<a/files/late) $(<a/files/interrupted)"
 check "the folder" test -d a/files/new/made
 flock -u 5
-wait_until 5 lib_dead "${waiting[2]}" || fail "the first waiter is not the next holder"
-refute "the second waiter has ended" lib_dead "${waiting[3]}"
+wait_until 5 lib_dead "${waiting[3]}" || fail "the first waiter is not the next holder"
+refute "the second waiter has ended" lib_dead "${waiting[4]}"
 flock -u 7
-finished "${waiting[@]:2}"
+finished "${waiting[@]:3}"
 exec 5<&- 6<&- 7<&-
 
 # ---- the session ends during a load that makes progress ----

@@ -116,7 +116,8 @@ static bool is_pid(const char *word)
 void guess_answer(const char *word, char **rest)
 {
 	const bool ends = strcasecmp(word, "kill") == 0 || strcasecmp(word, "cancel") == 0;
-	const bool named = rest[0] && name_check(rest[0], strlen(rest[0])) == OK && is_pid(rest[1]);
+	const bool named = rest[0] && !is_pid(rest[0]) &&
+		name_check(rest[0], strlen(rest[0])) == OK && is_pid(rest[1]);
 	const char *pid = rest[named];
 
 	if (ends && is_pid(pid))
