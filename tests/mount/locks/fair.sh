@@ -51,9 +51,9 @@ check "the figures add up: $(<said)" jq -e '.slots == 3 and .busy_percent > 0 an
 let_go "$two"
 wait_until 5 state_is gpu free || fail "the pool is still held"
 code 0 stats gpu --by-user --json
-logged=$(events ".event == \"release\" and .uid == $ada" -c | jq -s 'sort_by(.token) | map(.held_ms) | add + .[0]')
-check "an ended hold of two slots counts twice, apart from rounding: $logged, $(<said)" \
-	jq -e ".users[] | select(.uid == $ada) | .slot_ms - $logged | fabs <= 3" said
+same "an ended hold of two slots counts twice" \
+	"$(events ".held_ms != null and .uid == $ada" -c | jq -s 'sort_by(.token) | map(.held_ms) | add + .[0]')" \
+	"$(jq ".users[] | select(.uid == $ada) | .slot_ms" said)"
 code 0 stats gpu --by-user
 told "% busy"
 code 64 stats --by-user
