@@ -5,12 +5,13 @@
 #include <string.h>
 
 #include "base/duration.h"
+#include "payload.h"
 #include "playground/nodes/board.h"
 #include "shared.h"
 
 enum { PATIENCE_US = 3 * REPLY_WAIT_US };
 
-static char payload[PAYLOAD_MAX + 1];
+static size_t payload_size;
 
 void fixture_send(struct connection *connection, int node, enum operation operation, unsigned item)
 {
@@ -21,10 +22,12 @@ void fixture_send(struct connection *connection, int node, enum operation operat
 	body[0] = '\0';
 	if (operation == OP_CREATE)
 		snprintf(body, sizeof(body),
-			"{\"id\":\"%s\",\"name\":\"Benchmark %u\",\"description\":\"%s\"}",
-			path + 1, item, payload);
+			"{\"id\":\"%s\",\"name\":\"Benchmark %u\",\"description\":\"%.*s\"}",
+			path + 1, item, (int)payload_size, payload_next(payload_size));
 	if (operation == OP_WRITE)
-		strcpy(stpcpy(stpcpy(body, "{\"description\":\""), payload), "\"}");
+		strcpy(mempcpy(stpcpy(body, "{\"description\":\""), payload_next(payload_size),
+			       payload_size),
+			"\"}");
 	connection_send(
 		connection, node, methods[operation], operation == OP_CREATE ? "" : path, body);
 }
@@ -99,8 +102,7 @@ bool fixture_create(size_t size)
 {
 	bool ready;
 
-	for (size_t i = 0; i < size; i++)
-		payload[i] = (char)('a' + i % 26);
+	payload_size = size;
 	ready = for_all(OP_CREATE, 0);
 	for (int node = 1; ready && node < NODES; node++)
 		ready = for_all(OP_READ, node);
