@@ -94,7 +94,7 @@ static const char *precedence(
 			: NULL;
 	if (slots_held(other, token) < slots_held(granted, token))
 		return "is of a user who holds less";
-	return fate->turn_after == uid_of(granted) ? "has the turn" : NULL;
+	return fate->turn_after == 1 + uid_of(granted) ? "has the turn" : NULL;
 }
 
 bool fair_judge_grant(const struct request *granted, uint64_t token)
@@ -113,7 +113,7 @@ bool fair_judge_grant(const struct request *granted, uint64_t token)
 		must(!why, "#%u has passed #%u, which %s", TICKET(granted), TICKET(other), why);
 		/* At the mutex, this user's next request joins behind it. */
 		if (granted->spec.slots == 1)
-			other->fates[store.restores].turn_after = uid_of(granted);
+			other->fates[store.restores].turn_after = 1 + uid_of(granted);
 	}
 	return true;
 }
