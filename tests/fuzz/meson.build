@@ -5,6 +5,9 @@ if meson.get_compiler('c').get_id() == 'clang'
 endif
 
 # `samples` builds and runs these.
+if not zstd.found()
+  subdir_done()
+endif
 tapped = {'link_with': cluster_lib, 'dependencies': core, 'override_options': ['b_lto=false'], 'build_by_default': false}
 taps = '-Wl,--wrap=machine_load,--wrap=machine_apply,--wrap=pack_bytes'
 executable('tap-sim', 'tap.c', objects: lokt_cluster_sim.extract_objects(cluster_sim), link_args: [taps, cluster_heap], kwargs: tapped)

@@ -14,10 +14,10 @@
 
 bool __real_machine_load(struct machine *machine, struct bytes bytes, struct bytes bases);
 bool __wrap_machine_load(struct machine *machine, struct bytes bytes, struct bytes bases);
-struct session *__real_machine_apply(
-	struct machine *machine, struct bytes bytes, int64_t revision, struct batch *batch);
-struct session *__wrap_machine_apply(
-	struct machine *machine, struct bytes bytes, int64_t revision, struct batch *batch);
+struct session *__real_machine_apply(struct machine *machine, struct bytes bytes, uint64_t hash,
+	int64_t revision, struct batch *batch);
+struct session *__wrap_machine_apply(struct machine *machine, struct bytes bytes, uint64_t hash,
+	int64_t revision, struct batch *batch);
 void __real_pack_bytes(struct pack *pack, struct bytes *bytes);
 void __wrap_pack_bytes(struct pack *pack, struct bytes *bytes);
 
@@ -123,8 +123,8 @@ bool __wrap_machine_load(struct machine *machine, struct bytes bytes, struct byt
 	return true;
 }
 
-struct session *__wrap_machine_apply(
-	struct machine *machine, struct bytes bytes, int64_t revision, struct batch *batch)
+struct session *__wrap_machine_apply(struct machine *machine, struct bytes bytes, uint64_t hash,
+	int64_t revision, struct batch *batch)
 {
 	struct seed *seed = machine->count ? NULL : seed_begin(machine, "batches");
 
@@ -132,9 +132,9 @@ struct session *__wrap_machine_apply(
 		if (seeds[i].machine == machine && seeds[i].count == machine->count)
 			seed = &seeds[i];
 	if (!seed || seed->len > SEED_BYTES)
-		return __real_machine_apply(machine, bytes, revision, batch);
+		return __real_machine_apply(machine, bytes, hash, revision, batch);
 	inputs[0] = (struct nesting){.bytes = bytes};
-	struct session *sender = __real_machine_apply(machine, bytes, revision, batch);
+	struct session *sender = __real_machine_apply(machine, bytes, hash, revision, batch);
 
 	seed->count++;
 	nest_add(seed, &inputs[0], bytes.data, bytes.data + bytes.len);

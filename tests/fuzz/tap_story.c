@@ -51,8 +51,9 @@ static void commit(struct machine *machine, const struct event *event)
 		batch.proposals = (struct bytes){proposals.data, proposals.len};
 	}
 	batch_pack(&(struct pack){.out = &bytes}, &batch);
-	machine_apply(
-		machine, (struct bytes){bytes.data, bytes.len}, machine->revision + 1, &batch);
+	const struct bytes packed = {bytes.data, bytes.len};
+
+	machine_apply(machine, packed, hash_of(packed), machine->revision + 1, &batch);
 	text_finish(&proposal);
 	text_finish(&proposals);
 	text_finish(&bytes);

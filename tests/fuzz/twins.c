@@ -191,9 +191,10 @@ static bool batch_check(struct twins *twins, struct bytes bytes)
 	if (!pack.bad && batch.kind == BATCH_STORED)
 		stored_write(twins, &batch, &stored);
 	for (int i = 0; i < 2; i++) {
+		const struct bytes applied = stored.len ? bytes_of(&stored) : bytes;
+
 		twins->said[i].len = 0;
-		machine_apply(twins->machines[i], stored.len ? bytes_of(&stored) : bytes, revision,
-			&batch);
+		machine_apply(twins->machines[i], applied, hash_of(applied), revision, &batch);
 	}
 	text_finish(&stored);
 	if (first->starved || twins->machines[1]->starved)

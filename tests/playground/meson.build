@@ -19,5 +19,7 @@ foreach script : run_command('find', meson.current_source_dir(), '-maxdepth', '1
 endforeach
 test('playground-items-short', bash, args: [files('items.sh'), 'bad_input', 'life_of_an_item', 'search', 'half_closed'],
   suite: ['playground', 'mount', 'checked'], priority: 1, kwargs: on_mount)
-test('playground-payload', executable('payload_test', 'payload_test.c', playground_payload, dependencies: [demos, dependency('libzstd')]),
-  suite: ['playground', 'once'], timeout: limit)
+if zstd.found()
+  test('playground-payload', executable('payload_test', 'payload_test.c', playground_payload, dependencies: [demos, zstd]),
+    suite: ['playground', 'once'], timeout: limit)
+endif

@@ -72,6 +72,7 @@ check_includes() {
 			*:\<curl/*) [[ $file = tools/demos/playground/* ]] && continue ;;
 			fs:\<curses* | fs:\<ncurses* | fs:\<cjson*) ;;
 			fs:\<openssl* | fs:\<nghttp2*) [[ $file = fs/net/*.c ]] && continue ;;
+			fs:\<zstd*) [[ $file = fs/cluster/host/frame.c ]] && continue ;;
 			tools:\<fuse* | examples:\<fuse*) ;;
 			tests:\<fuse*) [[ $file = tests/@(speed|fuzz|sim/server)/* ]] && continue ;; # the benchmark's floor, and below
 			*:\<*) continue ;;

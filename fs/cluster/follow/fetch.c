@@ -123,15 +123,21 @@ static enum fetch_state keys_take(struct cluster *cluster, const struct etcd_rep
 	return reads_begin(cluster);
 }
 
-/* Appends a part to the checkpoint that is being assembled. After its last part, verifies the checkpoint's size and
- * hash, and moves on to its base. */
-static enum fetch_state part_take(struct fetch *fetch, const struct part_read *read)
+/* Appends a part to the checkpoint that is being assembled. A part that is shorter than it should be is a frame. After the last
+ * part, verifies the checkpoint's size and hash, and moves on to its base. */
+static enum fetch_state part_take(
+	struct fetch *fetch, const struct part_read *read, struct text *room)
 {
+	const size_t left = fetch->piece.size - (fetch->bytes.len - fetch->start);
+	struct bytes value = {read->bytes.data, read->bytes.len};
+
 	if (!part_is_wanted(fetch, &read->part))
 		return FETCH_BUSY;
-	if (read->part.count != fetch->piece.count || read->bytes.len == 0)
+	if (read->part.count != fetch->piece.count || value.len == 0)
 		return FETCH_DAMAGED;
-	text_add(&fetch->bytes, read->bytes.data, read->bytes.len);
+	if (value.len < MIN(read->part.size, left) && !frame_expand(&value, room))
+		return room->failed ? FETCH_FAILED : FETCH_DAMAGED;
+	text_add(&fetch->bytes, value.data, value.len);
 	if (fetch->bytes.failed)
 		return FETCH_FAILED;
 	const struct bytes bytes = {
@@ -156,7 +162,7 @@ static enum fetch_state reads_end(struct cluster *cluster)
 	while (state == FETCH_BUSY && fetch->count && !read_at(fetch, 0)->retry_call.id) {
 		struct part_read *read = read_at(fetch, 0);
 
-		state = part_take(fetch, read);
+		state = part_take(fetch, read, scratch_take(cluster));
 		text_finish(&read->bytes);
 		assert(fetch->asked >= read->part.size);
 		fetch->asked -= read->part.size;

@@ -6,6 +6,8 @@
  *	REVISION COUNT SEQ SIZE HASH PART_SIZE    the newer checkpoint
  *	REVISION                                  the older checkpoint's revision, only if `complete` is true
  *
+ * With checkpoint_pointer::has_notice, the first two lines name the notice, and the real two follow the third.
+ *
  * The text begins with the oldest etcd revision that the cluster still needs. So the pointer that sorts first among those
  * of all clusters says how far etcd may be compacted. If checkpoint_pointer::complete is true, the cluster needs no old
  * revisions, and the text begins with NO_HISTORY instead. */
@@ -15,6 +17,7 @@
 #include "fs/cluster/host/host.h"
 
 #define REF_LEN (6 * 17)
+#define THREE_LINES (2 * REF_LEN + 17)
 #define NO_HISTORY (1ULL << 62) /* a revision that etcd never reaches */
 
 static void checkpoint_ref_write(const struct checkpoint_ref *mark, char *text)
@@ -31,24 +34,36 @@ static struct checkpoint_ref checkpoint_ref_read(const char *text)
 		hash_bits(text + 51), hash_bits(text + 68), hash_bits(text + 85)};
 }
 
-void checkpoint_pointer_write(const struct checkpoint_pointer *pointer, char text[POINTER_ROOM])
+static void lines_write(
+	struct checkpoint_ref older, struct checkpoint_ref newer, bool complete, char *text)
 {
-	struct checkpoint_ref older = pointer->older;
-
-	if (pointer->complete)
+	if (complete)
 		older.revision = NO_HISTORY;
 	checkpoint_ref_write(&older, text);
-	checkpoint_ref_write(&pointer->newer, text + REF_LEN);
+	checkpoint_ref_write(&newer, text + REF_LEN);
+}
+
+void checkpoint_pointer_write(const struct checkpoint_pointer *pointer, char text[POINTER_ROOM])
+{
+	if (pointer->has_notice)
+		lines_write(notice_ref(), notice_ref(), true, text);
+	else
+		lines_write(pointer->older, pointer->newer, pointer->complete, text);
 	if (pointer->complete)
 		sprintf(text + 2 * REF_LEN, "%016" PRIx64 "\n", pointer->older.revision);
+	if (pointer->has_notice)
+		lines_write(pointer->older, pointer->newer, true, text + THREE_LINES);
 }
 
 bool checkpoint_pointer_read(struct checkpoint_pointer *pointer, const struct etcd_reply *reply)
 {
 	if (reply->len < 2 * REF_LEN)
 		return false;
-	*pointer = (struct checkpoint_pointer){checkpoint_ref_read(reply->value),
-		checkpoint_ref_read(reply->value + REF_LEN), reply->len >= POINTER_ROOM - 1};
+	const bool has_notice = reply->len >= POINTER_ROOM - 1;
+	const char *lines = reply->value + (has_notice ? THREE_LINES : 0);
+
+	*pointer = (struct checkpoint_pointer){checkpoint_ref_read(lines),
+		checkpoint_ref_read(lines + REF_LEN), reply->len >= THREE_LINES, has_notice};
 	if (pointer->complete)
 		pointer->older.revision = hash_bits(reply->value + 2 * REF_LEN);
 	return true;

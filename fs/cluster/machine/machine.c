@@ -232,15 +232,15 @@ static void batch_apply(struct machine *machine, struct session *sender, const s
 	charges_update(machine);
 }
 
-struct session *machine_apply(
-	struct machine *machine, struct bytes bytes, int64_t revision, struct batch *batch)
+struct session *machine_apply(struct machine *machine, struct bytes bytes, uint64_t hash,
+	int64_t revision, struct batch *batch)
 {
 	struct pack pack = pack_reader(bytes);
 	struct session *sender = NULL;
 
 	machine->count++;
 	machine->revision = revision;
-	machine->last = hash_of(bytes);
+	machine->last = hash;
 	machine->history = machine->history * HISTORY_FACTOR + machine->last;
 	machine->checkpoint.work += WORK_BATCH + bytes.len;
 	*batch = (struct batch){0};

@@ -252,9 +252,10 @@ struct machine *machine_create(void);
 void machine_destroy(struct machine *machine);
 
 /* Decodes the next batch into `batch`, applies it, and returns the sender's session. Returns NULL if the batch is invalid
- * or has no live sender. Such a batch still advances machine::count, but its proposals are ignored. */
-struct session *machine_apply(
-	struct machine *machine, struct bytes bytes, int64_t revision, struct batch *batch);
+ * or has no live sender. Such a batch still advances machine::count, but its proposals are ignored. `hash` is
+ * hash_of(bytes). */
+struct session *machine_apply(struct machine *machine, struct bytes bytes, uint64_t hash,
+	int64_t revision, struct batch *batch);
 
 /* step.c */
 

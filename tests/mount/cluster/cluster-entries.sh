@@ -36,13 +36,13 @@ catch_up b
 same "the hold" held "$(jq -r .state b/status/deploy.json)"
 kept=$(etcd_ctl put other y -w json | jq .header.revision)
 
-refute "a write that is too large" dd if=/dev/zero of=b/files/large bs=400k count=1 status=none
+refute "a write that is too large" dd if=/dev/urandom iflag=fullblock of=b/files/large bs=400k count=1 status=none
 same "the file" 0 "$(stat -c %s b/files/large)"
 code 2 guard deploy -n --mount "$T/a" -- true
 let_go "$holder"
 
 # The files are now larger than a request, so the checkpoints need smaller parts.
-check "a smaller write" dd if=/dev/zero of=b/files/large bs=200k count=2 status=none
+check "a smaller write" dd if=/dev/urandom iflag=fullblock of=b/files/large bs=200k count=2 status=none
 wait_until 10 entries_deleted || fail "no checkpoint deletes entries"
 check "the history is kept" etcd_ctl get --rev "$kept" other
 echo late >b/files/late

@@ -19,7 +19,7 @@ proxy_start strict
 ETCD_OPTIONS=etcd=$future host_start a compact=no,session_ttl=1m
 doctor_awaited "ms, version 3.7"
 hold first deploy
-refute "a write above the proxy's limit" dd if=/dev/zero of="$M/files/large" bs=1M count=1
+refute "a write above the proxy's limit" dd if=/dev/urandom iflag=fullblock of="$M/files/large" bs=1M count=1
 catch_up a
 same "the hold" "${first:?}" "$(status deploy .holder.pid)"
 let_go "$first"

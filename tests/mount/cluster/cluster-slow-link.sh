@@ -16,7 +16,7 @@ carried() {
 crosses_once() {
 	local before
 	before=$(carried)
-	dd if=/dev/zero of="$M/files/large" bs=$size count=1 conv=notrunc status=none &&
+	dd if=/dev/urandom iflag=fullblock of="$M/files/large" bs=$size count=1 conv=notrunc status=none &&
 		(($(carried) - before < size * 5 / 2))
 }
 

@@ -12,7 +12,7 @@ need meson ninja nm
 
 nm build/loktfs >symbols
 check "the daemon has its symbols" grep -qw engine_step symbols
-refute "the daemon has code of the cluster" grep -E ' (cluster_create|machine_apply|client_create|uplink_open|nghttp2_.*|SSL_.*)$' symbols
+refute "the daemon has code of the cluster" grep -E ' (cluster_create|machine_apply|client_create|uplink_open|nghttp2_.*|SSL_.*|ZSTD_.*)$' symbols
 
 # The other programs of the tests come from the usual build.
 mkdir programs && ln -s "$LOKT_BUILD"/* programs && ln -sf "$T/build/loktfs" programs/loktfs || fail "cannot link the programs"

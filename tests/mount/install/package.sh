@@ -22,7 +22,7 @@ for file in lib/systemd/system/loktfs@.service share/man/man{1/lokt.1,5/lokt{,-f
 	share/bash-completion/completions/lokt share/doc/lokt/examples/{cron.sh,alerts.yml,kubernetes/node.yaml} share/doc/loktfs/copyright; do
 	check "it has $file" test -s "$usr/$file"
 done
-for needed in fuse3 libfuse3 libcjson libssl libncursesw; do
+for needed in fuse3 libfuse3 libcjson libssl libzstd libncursesw; do
 	grep -q " $needed" <<<" $(dpkg-deb -f "$package" Depends)" || fail "it does not depend on $needed"
 done
 ! command -v lintian >/dev/null || same "lintian" "" "$(lintian --allow-root "$package" 2>&1)"

@@ -43,6 +43,7 @@ told "--device /dev/fuse"
 inside --cap-add CAP_SYS_ADMIN --device /dev/fuse "$IMAGE" \
 	sh -c 'mkdir -p /lokt/mnt; loktfs -o host=box /lokt/mnt && lokt guard x -- lokt status x' || fail "$(<"$T/said")"
 told "on box"
+inside "$IMAGE" test -s /usr/share/licences/libzstd || fail "the image lacks the licence of zstd"
 
 # Without ca= it reads the image's CAs. With a FIFO in their place, the writer ends only once loktfs has opened them.
 inside --cap-add CAP_SYS_ADMIN --device /dev/fuse "$IMAGE" sh -ec 'bundle=/etc/ssl/certs/ca-certificates.crt

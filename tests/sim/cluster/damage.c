@@ -165,7 +165,8 @@ static void round_run(void)
 
 		for (size_t i = 0; i < COUNT(machines); i++)
 			if (machines[i] && !machines[i]->starved && !is_report(bytes))
-				machine_apply(machines[i], bytes, put->revision, &batch);
+				machine_apply(
+					machines[i], bytes, hash_of(bytes), put->revision, &batch);
 		free((void *)bytes.data);
 		if (machines[0]->starved) /* the limits were lost, and a file is huge */
 			break;

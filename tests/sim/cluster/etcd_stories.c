@@ -4,11 +4,10 @@
 
 static struct request *write_of(uint64_t file, size_t len)
 {
-	static const char block[100000];
 	struct request *write = act_append(on(0), file);
 
 	write->proposal.edit = EDIT_WRITE;
-	write->proposal.data = (struct bytes){block, len};
+	write->proposal.data = noise(len);
 	return write;
 }
 

@@ -2,6 +2,8 @@
  * and it frees a server's memory when that server ends. See world.h. */
 #include <malloc.h>
 #include <stdlib.h>
+#include <zstd.h>
+#include <zstd_errors.h>
 
 #include "world.h"
 
@@ -11,6 +13,8 @@ void *__wrap_realloc(void *memory, size_t size);
 void *__wrap_malloc(size_t size);
 void *__wrap_calloc(size_t count, size_t size);
 void __wrap_free(void *memory);
+typeof(ZSTD_compress) __real_ZSTD_compress, __wrap_ZSTD_compress;
+typeof(ZSTD_decompress) __real_ZSTD_decompress, __wrap_ZSTD_decompress;
 
 #define BLOCK_MAX (64 << 20)
 
@@ -41,6 +45,21 @@ void *__wrap_realloc(void *memory, size_t size)
 	if (world.heap)
 		list_add_before(&world.heap->blocks, block);
 	return block + 1;
+}
+
+/* The linker cannot redirect the allocations within a shared library, so these two fail as zstd then does. */
+size_t __wrap_ZSTD_compress(void *to, size_t room, const void *from, size_t len, int level)
+{
+	if (fails(world.heap))
+		return -(size_t)ZSTD_error_memory_allocation;
+	return __real_ZSTD_compress(to, room, from, len, level);
+}
+
+size_t __wrap_ZSTD_decompress(void *to, size_t room, const void *from, size_t len)
+{
+	if (fails(world.heap))
+		return -(size_t)ZSTD_error_memory_allocation;
+	return __real_ZSTD_decompress(to, room, from, len);
 }
 
 void *__wrap_malloc(size_t size)

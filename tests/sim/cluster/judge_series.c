@@ -2,9 +2,10 @@
  * the same batch. See judge.h. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "core/state/node.h"
-#include "fs/cluster/machine/machine.h"
+#include "fs/cluster/host/host.h"
 #include "judge.h"
 
 struct witness {
@@ -80,7 +81,13 @@ static bool delta_fetch(const struct checkpoint_ref *mark, struct text *parts)
 		must(part.len || mark->count <= store.damaged, "etcd has lost %s", key);
 		if (!part.len)
 			return false;
-		text_add(parts, part.value, part.len);
+		struct bytes plain = {part.value, part.len};
+		struct text room = {};
+
+		if (part.len < MIN(mark->part_size, mark->size - at))
+			must(frame_expand(&plain, &room), "%s is damaged", key);
+		text_add(parts, plain.data, plain.len);
+		text_finish(&room);
 	}
 	return true;
 }

@@ -42,7 +42,6 @@ static void a_restore_removes_the_checkpoint(void)
 /* The last batch is large and h0's link is slow, so the restore comes after h0 has replayed all batches but that one. */
 static void a_restore_breaks_off_the_replay(void)
 {
-	static const char data[20000];
 	const struct backup backup = {.revision = store.revision, .compacted = store.compacted};
 
 	net.hosts[2].cut = world.now + TTL;
@@ -50,7 +49,7 @@ static void a_restore_breaks_off_the_replay(void)
 	struct request *write = act_append(on(0), file_create());
 
 	write->proposal.edit = EDIT_WRITE;
-	write->proposal.data = (struct bytes){data, sizeof(data)};
+	write->proposal.data = noise(20000);
 	succeeds(write);
 	net.hosts[0].byte_ns = MS;
 	host_strike(&hosts[0], BLOW_SERVER, 0);

@@ -124,7 +124,7 @@ static struct text replica_apply(struct replica *replica, struct bytes bytes, in
 	struct text checkpoint = {0};
 	struct batch batch;
 
-	machine_apply(machine, bytes, revision, &batch);
+	machine_apply(machine, bytes, hash_of(bytes), revision, &batch);
 	if (machine->checkpoint.count == machine->count)
 		machine_save(machine, &checkpoint);
 	return checkpoint;

@@ -47,8 +47,10 @@ static bool commit(struct batch batch)
 	bool counts;
 
 	batch_pack(&(struct pack){.out = &bytes}, &batch);
-	counts = machine_apply(machine, (struct bytes){bytes.data, bytes.len},
-		(int64_t)machine->count + 1, &batch);
+	const struct bytes packed = {bytes.data, bytes.len};
+
+	counts = machine_apply(
+		machine, packed, hash_of(packed), (int64_t)machine->count + 1, &batch);
 	text_finish(&bytes);
 	return counts;
 }

@@ -1,6 +1,8 @@
 /* Tests rules 10 to 18 in fs/cluster/README.md, about the replicated state: reloads, checkpoints, restores, wrong
  * clocks and a full etcd, among others. See story.h. */
-#include "fs/cluster/machine/machine.h"
+#include <stdio.h>
+
+#include "fs/cluster/host/host.h"
 #include "story.h"
 
 static void a_host_without_memory_loads_again(void)
@@ -25,13 +27,12 @@ static void the_same_pid_elsewhere_is_a_stranger(void)
 	succeeds(ask(owner, EVENT_RENEW_NAME, "a"));
 }
 
-/* Deletes the parts of the last checkpoint. Its count is the second number in the pointer's second line. */
+/* Deletes the parts of the last checkpoint. */
 static void checkpoint_damage(void)
 {
-	const struct etcd_reply pointer = store_get(POINTER_KEY);
-	char from[64] = "lokt/sim/parts/";
+	char from[64];
 
-	memcpy(from + strlen(from), strchr(pointer.value, '\n') + 18, 16);
+	sprintf(from, "lokt/sim/parts/%016llx", (unsigned long long)store_pointer().newer.count);
 	store.damaged = observer->count;
 	store_apply(&(struct etcd_call){
 		.kind = ETCD_TXN, .changes = {{.key = from, .end = "lokt/sim/parts0"}}});

@@ -17,7 +17,7 @@ lacks() {
 # programs_build PROGRAM…: the linker writes PROGRAM.map beside each.
 programs_build() {
 	command -v busybox >/dev/null || lacks busybox
-	for library in cjson $(pkg-config --static --libs-only-l libcrypto | sed 's/\(^\| \)-l/ /g'); do
+	for library in cjson zstd $(pkg-config --static --libs-only-l libcrypto | sed 's/\(^\| \)-l/ /g'); do
 		[ ! -e "$tree/.cache/lib/lib$library.a" ] || continue # clang's -print-file-name ignores LIBRARY_PATH
 		[ "$(${CC:-cc} -print-file-name="lib$library.a")" != "lib$library.a" ] || lacks "lib$library.a"
 	done
