@@ -18,7 +18,8 @@
 #include "playground/nodes/view.h"
 #include "playground/web/thread.h"
 
-#define ROUND_US 5000   /* the longest wait for the lines of more nodes */
+/* The longest wait for the lines of more nodes. With 5 ms, slow CPUs took a tenth fewer large writes, in commits that were half full. */
+#define ROUND_US 20000
 #define SHUN_US 2000000 /* after a failure, this node asks no scribe for this long */
 
 struct round {
