@@ -16,7 +16,7 @@ order() {
 	ask "$1" "/_playground/$2" -H 'Content-Type: application/json' -d "${3-}" -o "$T/reply" -w '%{http_code}'
 }
 
-# wrk_run SECONDS CONNECTIONS-OF-EACH-NODE: sends the benchmark's writes with wrk, to items that exist.
+# wrk_run SECONDS CONNECTIONS-OF-EACH-NODE [BYTES]: sends the benchmark's writes with wrk, to items that exist.
 # Prints {"ops_per_sec","errors"}.
 wrk_run() {
 	local port
@@ -24,7 +24,7 @@ wrk_run() {
 	{
 		for port in "${PORTS[@]}"; do
 			wrk -t 1 -c "$2" -d "$1" --timeout 10 -s "$lib_tree/tests/playground/bench.lua" \
-				"http://127.0.0.1:$port" -- "$DIR/key" &
+				"http://127.0.0.1:$port" -- "$DIR/key" "${3:-64}" &
 		done
 		wait
 	} | grep '^{' | jq -sc '{ops_per_sec: map(.rate) | add, errors: map(.errors) | add}'

@@ -1,14 +1,23 @@
--- Makes wrk send the writes of the playground's benchmark. The argument is the file of the key.
+-- Makes wrk send the writes of the playground's benchmark, with random printable characters as their text. The arguments are the
+-- file of the key, and the length of that text.
 local requests = {}
+
+local function noise(size)
+	local codes = {}
+	for at = 1, size do codes[at] = math.random(32, 126) end
+	return (string.char(unpack(codes)):gsub('["\\]', "\\%0"))
+end
 
 function init(args)
 	local key = io.open(args[1])
 	wrk.headers["X-Playground-Key"] = key and key:read()
 	wrk.headers["Content-Type"] = "application/json"
 	math.randomseed(tonumber(wrk.port))
-	for item = 0, 63 do
+	local size = tonumber(args[2])
+	for index = 0, 16383 do
+		local item = index % 64
 		local path = string.format("/api/items/%xbe0c400-0000-4000-8000-%012d", item % 16, item)
-		requests[item + 1] = wrk.format("PUT", path, nil, '{"description":"' .. string.rep("w", 64) .. '"}')
+		requests[index + 1] = wrk.format("PUT", path, nil, '{"description":"' .. noise(size) .. '"}')
 	end
 end
 
