@@ -8,7 +8,23 @@
 #
 # More than was promised is never an error: flags, JSON members and files may be added. Later versions may also
 # accept more input, so the script expects an error only where programs rely on that error.
-# README.md lists what this script does not reach.
+#
+# Two releases had the version 0.1.0. The first is the commit b046e2c, and no test builds it. In releases.txt and all other
+# tests that name means the second, which added run/.
+#
+# These items are promised too, but this script does not reach them:
+# - The defaults: 15m freezes, 15m leases, 500ms deadlock, 256M of log, and the limits 16384/16384/1024/1024/64/32768/65536.
+#   `loktfs --help` shows them.
+# - Names do not begin with . or -, and a spec has at most 255 bytes, and each option once. A later version may accept more.
+# - An fstab line, and READY=1 and STOPPING=1 on NOTIFY_SOCKET. fstab.sh and notify.sh in tests/mount/install/ test those.
+# - The state directory by XDG_STATE_HOME or HOME, and /var/lib/lokt for root, which needs an ordinary user.
+# - A holder's members `orphan` and `kept_by`, which need an orphan.
+# - The event `corrupt-break` and the reason `reboot`, which state.sh tests.
+# - What no shell can reach: {"event":"missed","count":N}, SEEK_END, O_NONBLOCK and poll on `audit`; EACCES, ENOMEM and
+#   ENOTCONN; and POLLERR, POLLHUP and POLLPRI, for which there is tests/mount/locks/poll.sh.
+# - The keys of `top` and `demo mosaic`, which need a terminal.
+# - That the unit passes `systemd-analyze verify`. This script only reads the unit.
+#
 # Exit: 0 all promises hold · 1 one does not · 77 not root.
 # shellcheck disable=SC2086,SC2206 # flags and members are lists of words
 set -u
