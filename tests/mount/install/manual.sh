@@ -18,6 +18,10 @@ printf '# a\n\nThe [rule](b.5.md#who-may), [who may](b.5.md#who-may) and [here](
 printf '# b\n\n### Who may?\n' >b.5.md
 same "links name their page" "The rule (see b(5), Who may?), who may (see b(5)) and here. See it in b(5)." \
 	"$("$lib_tree/tools/docs/to-man" a.1 a.1.md | mandoc -T ascii -O width=500 | grep rule | xargs)"
+mkdir -p tools/docs examples && printf '# c\n\n## Who may?\n' >examples/c.md
+printf '# a\n\nThe [rule](../../examples/c.md#who-may) and [examples/c.md](../../examples/c.md).\n' >tools/docs/a.1.md
+same "links name an example's page" "The rule (see examples/c.md, Who may?) and examples/c.md." \
+	"$("$lib_tree/tools/docs/to-man" a.1 tools/docs/a.1.md | mandoc -T ascii -O width=500 | grep rule | xargs)"
 
 # named PAGE WORD…: the page has each of these words.
 named() {
