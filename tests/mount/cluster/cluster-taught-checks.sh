@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
 # suites: once
-# The manual's script that asks who leads, and its check of etcd for cron.
+# The script of examples/leader.md that asks who leads, and the manual's check of etcd for cron.
 # install/cluster-month.sh runs both under systemd.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 
 mkdir bin && ln -s "$LOKT" bin/lokt
 PATH=$T/bin:$PATH
-leads=$("$MANUAL" block README 'lokt exists scheduler') || fail "the guide does not ask who leads"
+leads=$("$MANUAL" block "$lib_tree/examples/leader.md" 'lokt exists scheduler') || fail "leader.md does not ask who leads"
 watch=$("$MANUAL" block lokt-cluster.7 'lokt doctor --json' | sed /^PATH=/d) || fail "the manual does not watch etcd"
 
-# leads_on HOST: prints the exit code of the guide's script.
+# leads_on HOST: prints the exit code of that script.
 leads_on() {
 	on "$1"
 	sh -c "${leads//\/mnt\/lokt/$M}" >/dev/null 2>&1

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # suites: once extra release long
 # Three hosts that are also etcd's members live through a month, with real systemd, cron and reboots. The commands come from the
-# manual and the units from the tree, and each runs in a new shell. Only cron's schedules are changed, to every minute.
+# manual and the examples' pages, and the units from the tree, and each runs in a new shell. Only cron's schedules are changed, to
+# every minute.
 export LOKT_TEST_LIMIT=${LOKT_TEST_LIMIT:-3000}
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/fleet-lib.sh" || exit 1
@@ -121,6 +122,7 @@ done
 
 step "the setup"
 page=lokt-cluster.7 setup='Three members with TLS'
+leader_page=$lib_tree/examples/leader.md reboots_page=$lib_tree/examples/reboots/README.md
 run e1 "$(block $page 'openssl req -x509')"
 ca=$(<"$T/e1/root/etcd/ca.key")
 refute "step 2 runs a second time" at e1 "$(block $page 'openssl req -x509')"
@@ -143,18 +145,18 @@ everywhere "$(block $page 'lokt status --hosts')"
 
 for host in "${fleet[@]}"; do
 	block $page 'lokt doctor --json' | put "$host" /usr/local/bin/check-etcd
-	block README 'lokt exists scheduler' | put "$host" /srv/leads
+	block "$leader_page" 'lokt exists scheduler' | put "$host" /srv/leads
 	cron_add "$host" "$(block $page 'check-etcd >/dev/null')"
 	cron_add "$host" "$(block lokt-jobs.7 'trouble >/dev/null 2>&1 && curl')"
 	cron_add "$host" "$(block lokt-jobs.7 /srv/dump.sh)"
 	fleet_use "$host"
 	guest_unit cleanup.service.d/override.conf "$(block lokt-jobs.7 /srv/cleanup.sh)"
 	guest_unit scheduler.service "$(block README SuccessExitStatus)"
-	guest_unit scheduler.service.d/override.conf "$(block README WATCHDOG_USEC)"
+	guest_unit scheduler.service.d/override.conf "$(block "$leader_page" WATCHDOG_USEC)"
 	run "$host" 'systemctl daemon-reload; systemctl enable --now scheduler'
-	run "$host" "$(block README examples/reboots)"
-	guest_unit lokt-reboot.service.d/override.conf "$(block README IGNORE=)"
-	guest_unit lokt-reboot-done.service.d/override.conf "$(block README HEALTHY=)"
+	run "$host" "$(block "$reboots_page" examples/reboots)"
+	guest_unit lokt-reboot.service.d/override.conf "$(block "$reboots_page" IGNORE=)"
+	guest_unit lokt-reboot-done.service.d/override.conf "$(block "$reboots_page" HEALTHY=)"
 	run "$host" 'systemctl daemon-reload'
 done
 
@@ -277,9 +279,9 @@ rollout_follow() {
 		sleep 1
 	done
 }
-rollout=$(block README 'no-block lokt-reboot')
+rollout=$(block "$reboots_page" 'no-block lokt-reboot')
 
-cancel=$(span README 'Rolling reboots' 'systemctl stop lokt-reboot')
+cancel=$(span "$reboots_page" 'Rolling reboots' 'systemctl stop lokt-reboot')
 
 # waits_for HOST TEXT: the host has the turn, logs that it waits for this, and stays up.
 waits_for() {
@@ -318,7 +320,7 @@ step "a rollout waits for an inhibitor, and is cancelled with lokt-reboot-done"
 inhibit='systemd-run -q -u apt systemd-inhibit --what=shutdown --who=APT --mode=block sleep infinity'
 run e3 "$inhibit; $rollout"
 waits_for e3 'the inhibitor APT'
-cancelled e3 "$(span README 'Rolling reboots' 'systemctl start lokt-reboot-done')"
+cancelled e3 "$(span "$reboots_page" 'Rolling reboots' 'systemctl start lokt-reboot-done')"
 
 step "a rollout waits for a cron job, and for a member of etcd"
 cp "$T/e1/root/crontab" crontab.e1
@@ -359,7 +361,7 @@ broken=${rebooted[0]}
 soon 120 "$broken" "$serves"
 sleep 45
 for host in "${fleet[@]}"; do refute "$host reboots after a bad update" is_down "$host"; done
-run "$broken" "$(span README 'Rolling reboots' 'systemctl --failed') | grep shop; lokt status reboot | grep '^holder *$broken'"
+run "$broken" "$(span "$reboots_page" 'Rolling reboots' 'systemctl --failed') | grep shop; lokt status reboot | grep '^holder *$broken'"
 soon 90 e1 'lokt jobs --trouble | grep "^reboot *overdue"'
 
 step "the rollout is cancelled, and the host repaired"

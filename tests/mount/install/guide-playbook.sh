@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # suites: once extra release long
-# Debian's Ansible runs the guide's plays twice, on three booted hosts of a cluster. The second setup changes nothing, and no two
-# hosts restart their service together. Only the mount's options differ from the guide's, because this etcd has no TLS.
+# Debian's Ansible runs the plays of examples/ansible.md twice, on three booted hosts of a cluster. The second setup changes nothing,
+# and no two hosts restart their service together. Only the mount's options differ from the page's, because this etcd has no TLS.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/fleet-lib.sh" || exit 1
 
@@ -33,8 +33,9 @@ play() {
 	grep -oP ' changed=\K\d+' "$log" | xargs
 }
 
-"$MANUAL" block README 'now serves'"'"' in' >setup.yml && "$MANUAL" block README 'systemctl restart shop' >restart.yml ||
-	fail "the guide lacks a play"
+page=$lib_tree/examples/ansible.md
+"$MANUAL" block "$page" 'now serves'"'"' in' >setup.yml && "$MANUAL" block "$page" 'systemctl restart shop' >restart.yml ||
+	fail "ansible.md lacks a play"
 cat >point.yml <<'END'
 - hosts: web
   gather_facts: false

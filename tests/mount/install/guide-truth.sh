@@ -234,7 +234,7 @@ reboots() {
 	on "$second"
 	turn=${turn/\%H/two}
 	refute "the round goes on" by "$ada" "${turn/timeout 4h/timeout 100ms}"
-	check "a retired host" by "$ada" "$(grep -o 'lokt unlock reboot --owner HOST' guide.md | sed s/HOST/one/)"
+	check "a retired host" by "$ada" "$(grep -o 'lokt unlock reboot --owner HOST' "$lib_tree/examples/reboots/README.md" | sed s/HOST/one/)"
 	check "the round continues" by "$ada" "$turn"
 }
 

@@ -41,7 +41,7 @@ same "leases without a label" $'README.md\ntools/docs/lokt.5.md' \
 # An interactive zsh has no comments. Their words become arguments, and a ; or > in them takes effect.
 same "comments that zsh would run" "" "$(awk '/^ *```/ { inside = !inside && /`(sh|console)?$/ && !other; other = !inside && /[a-z]$/ }
 	(inside || FILENAME ~ /txt$/) && /[^ ] +# |^ *#.*[;&|<>$(`"\047]/ { print FILENAME ": " $0 }' \
-	README.md tools/{MAINTAINING,docs/*,demos/*/README}.md fs/files/views/readme.txt)"
+	README.md tools/{MAINTAINING,docs/*,demos/*/README}.md examples/{*,*/README}.md fs/files/views/readme.txt)"
 cd "$T" || exit 1
 
 # ---- running them ----

@@ -24,7 +24,8 @@ while not time.sleep(0.1):
 END
 cp "$G/srv/indexer" "$G/srv/scheduler"
 one=$("$MANUAL" block README /srv/indexer) && many=$("$MANUAL" block README SuccessExitStatus) || fail "the guide lacks a service"
-watchdog=$("$MANUAL" block README WATCHDOG_USEC | sed s/=30000000/=3600000000/) || fail "the guide lacks the watchdog"
+watchdog=$("$MANUAL" block "$lib_tree/examples/leader.md" WATCHDOG_USEC | sed s/=30000000/=3600000000/) ||
+	fail "leader.md lacks the watchdog"
 guest_unit index.service "$one" WatchdogSec=1h
 guest_unit forking.service "${one/=notify/=forking}"
 guest_unit a.service "$many" "$watchdog" RestartSec=0 Environment=LOKT_MOUNT=/mnt/a
