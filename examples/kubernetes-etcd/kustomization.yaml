@@ -1,5 +1,5 @@
 # All of ../kubernetes, with an etcd of its own. Run secret.sh, and then: kubectl apply -k examples/kubernetes-etcd
-# Lokt's images are named in ../kubernetes/kustomization.yaml. lokt-containers(7) explains the parts.
+# Lokt's images are named in ../kubernetes/kustomization.yaml. ../kubernetes/README.md explains the parts.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../kubernetes, etcd.yaml]

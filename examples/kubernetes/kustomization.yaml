@@ -1,6 +1,6 @@
 # Lokt on each node, and two workloads that use it: kubectl apply -k examples/kubernetes
 # That needs your etcd in LOKT_OPTIONS below. The overlay ../kubernetes-etcd brings one instead.
-# lokt-containers(7) explains the parts. To update Lokt, change the image of loktfs below and apply again.
+# README.md explains the parts. To update Lokt, change the image of loktfs below and apply again.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [node.yaml, metrics.yaml, claim.yaml, cronjob.yaml, deployment.yaml]

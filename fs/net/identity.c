@@ -204,7 +204,7 @@ struct failure identity_failure(const struct etcd_member *member)
 		failure_set(&failure, ETCD_UNAVAILABLE,
 			"it belongs to another etcd cluster (id %" PRIx64 ", not %" PRIx64
 			"), and no member of that one answers; "
-			"bring those back, or if they are lost, keep this member and see FAILURES in lokt-cluster(7)",
+			"bring those back, or if they are lost, keep this member and see Lokt's examples/etcd.md",
 			member->peer.cluster, chosen);
 	else if (chosen)
 		failure_set(&failure, ETCD_UNAVAILABLE,

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Follows the blocks of code of lokt-cluster(7) in a guest. Source it after lib.sh.
+# Follows the blocks of code of lokt-cluster(7) and examples/etcd.md in a guest. Source it after lib.sh.
 . "$(dirname "${BASH_SOURCE[0]}")/guest-lib.sh" || exit 1
 
 # page_guest_make: prepares a guest with Lokt installed and with the administrator's directory. Call it first.
@@ -10,9 +10,14 @@ page_guest_make() {
 	echo export ETCDCTL_{DIAL,COMMAND}_TIMEOUT=1m | install -D /dev/stdin "$G/root/setup/exported" # for a busy machine
 }
 
+# pages: prints both pages, without the steps for Kubernetes.
+pages() {
+	sed '/^## On Kubernetes/,$d' "$lib_tree/tools/docs/lokt-cluster.7.md" "$lib_tree/examples/etcd.md"
+}
+
 # block TEXT: prints the block of code that has this text, as the reader sees it.
 block() {
-	"$MANUAL" block lokt-cluster.7 "$1" || fail "the page has not exactly one block with '$1'" >&2
+	pages | "$MANUAL" block /dev/stdin "$1" || fail "the pages have not exactly one block with '$1'" >&2
 }
 
 # admin CODE: runs it in the administrator's directory, with the variables that earlier code has exported.

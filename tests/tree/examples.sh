@@ -12,7 +12,7 @@ lokt_start "$(for_others)"
 
 same "the examples" "agents.sh chat-alert.sh cluster.sh cron.sh deploy.sh leader.py playground.sh readers.pl server.js server.py" \
 	"$(find "$examples" -maxdepth 1 -type f -perm -100 -printf '%f\n' | sort | paste -sd ' ')"
-same "nothing else is there but server.go, the pages, the alerts, the manifests and the units" 18 "$(find "$examples" -maxdepth 1 | sed 1d | wc -l)"
+same "nothing else is there but server.go, the pages, the alerts, the manifests and the units" 19 "$(find "$examples" -maxdepth 1 | sed 1d | wc -l)"
 for file in "$examples"/*.{sh,py,pl,go,js}; do
 	check "the README names $file" grep -qF "| \`${file##*/}\` |" "$examples/README.md"
 	[ "${file##*/}" != cluster.sh ] || continue # it makes its own mounts: see mount/cluster/cluster-example.sh

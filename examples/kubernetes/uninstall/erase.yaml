@@ -1,5 +1,5 @@
 # Erases the state, the audit log, the program and the mount point that Lokt has left on each node. See "Uninstalling" in
-# lokt-containers(7).
+# ../README.md.
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -45,7 +45,7 @@ static void split_stop(struct cluster *cluster)
 	cluster_say(cluster, LOG_CRIT,
 		"etcd's members differ: "
 		"other hosts see another log of %s, so this host's locks are lost, and it grants none; "
-		"replace the faulty member as in lokt-cluster(7)",
+		"replace the faulty member as in Lokt's examples/etcd.md",
 		cluster->config.name);
 	join_bar(cluster);
 	own_lose(cluster, NULL);

@@ -2,7 +2,7 @@
 # suites: once extra
 # Follows lokt-cluster(7) on a booted system, with the page's own blocks of code: etcd with TLS and users, the move from a single
 # host, the unit, a shared etcd, a long job through an outage, a restore, another password, and the loss of two members.
-# The members differ only in their loopback address.
+# The last two are in examples/etcd.md. The members differ only in their loopback address.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-page-lib.sh" || exit 1
 
@@ -101,7 +101,7 @@ check "the second host gets a longer session" admin 'umount /mnt/b; mount /mnt/b
 inside lokt guard --mount /mnt/b guarded -- sh -c ': >/srv/held; until [ -e /srv/free ]; do sleep 0.1; done' >"$T/job" 2>&1 &
 job=$!
 wait_until 10 test -e "$G/srv/held" || fail "guard gets no lock: $(<"$T/job")"
-check "the hosts get it" admin "$("$MANUAL" code lokt-cluster.7 'Changing the password' | grep -E '^(openssl|install) ')"
+check "the hosts get it" admin "$(pages | "$MANUAL" code /dev/stdin 'Changing the password' | grep -E '^(openssl|install) ')"
 follow 'user passwd'
 check "a grant with the new password" inside lokt guard --mount /mnt/b x --timeout 1m -- true
 : >"$G/srv/free"

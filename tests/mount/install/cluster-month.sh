@@ -122,7 +122,7 @@ done
 
 step "the setup"
 page=lokt-cluster.7 setup='Three members with TLS'
-leader_page=$lib_tree/examples/leader.md reboots_page=$lib_tree/examples/reboots/README.md
+etcd_page=$lib_tree/examples/etcd.md leader_page=$lib_tree/examples/leader.md reboots_page=$lib_tree/examples/reboots/README.md
 run e1 "$(block $page 'openssl req -x509')"
 ca=$(<"$T/e1/root/etcd/ca.key")
 refute "step 2 runs a second time" at e1 "$(block $page 'openssl req -x509')"
@@ -375,25 +375,25 @@ run e1 '! lokt jobs --trouble | grep ^reboot'
 leader_find
 
 step "the certificate is about to expire, and is renewed"
-renewal=$(block $page 'req -new -key')
+renewal=$(block "$etcd_page" 'req -new -key')
 run e1 "${renewal/days 730/days 5}"
 hand_out etcd.pem
 for host in "${fleet[@]}"; do
-	run "$host" "$(block $page '/root/etcd/etcd.pem /etc/etcd'); systemctl restart etcd"
+	run "$host" "$(block "$etcd_page" '/root/etcd/etcd.pem /etc/etcd'); systemctl restart etcd"
 done
 for host in "${fleet[@]}"; do soon 90 "$host" 'check-etcd | grep expires'; done
 run e1 "$renewal"
 hand_out etcd.pem
-everywhere "$(block $page '/root/etcd/etcd.pem /etc/etcd')"
+everywhere "$(block "$etcd_page" '/root/etcd/etcd.pem /etc/etcd')"
 for host in "${fleet[@]}"; do soon 150 "$host" check-etcd; done
 
 step "a snapshot, and then a new password"
 run e1 'lokt lock early 1d'
 run e1 "$(block $page 'snapshot save')"
-run e1 "$(span $page 'Changing the password' 'openssl rand')"
+run e1 "$(span "$etcd_page" 'Changing the password' 'openssl rand')"
 hand_out lokt.password
-everywhere "$(span $page 'Changing the password' install)"
-run e1 "$(block $page 'user passwd')"
+everywhere "$(span "$etcd_page" 'Changing the password' install)"
+run e1 "$(block "$etcd_page" 'user passwd')"
 everywhere 'lokt guard probe --timeout 1m -- true'
 run e1 'lokt lock late 1d'
 token=$(at e3 'lokt guard probe -- printenv LOKT_TOKEN') || fail "no token"
@@ -409,7 +409,7 @@ sleep 60
 everywhere "$(block $page 'snapshot restore')"
 everywhere "$(span $page "$restore" 'systemctl start --no-block')"
 soon 60 e1 "$(span $page "$restore" 'systemctl is-active')"
-run e1 "$(block $page 'user passwd')"
+run e1 "$(block "$etcd_page" 'user passwd')"
 soon 180 e1 "$serves"
 run e3 "$(span $page "$restore" 'systemctl start loktfs')"
 for host in "${fleet[@]}"; do

@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # suites: once extra release
-# Follows lokt-cluster(7) for a new CA, for new members under the same and under new names, and for retiring a host.
+# Follows examples/etcd.md for a new CA and for new members under the same and under new names, and lokt-cluster(7) for retiring a host.
 # Meanwhile a guarded job runs on one host, and another job waits for its lock on the other host.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-page-lib.sh" || exit 1
 page_guest_make
 
-# span TEXT: prints the first command in the page's sentences that begins with this text.
+# span TEXT: prints the first command in the pages' sentences that begins with this text.
 span() {
-	"$MANUAL" code lokt-cluster.7 "${section:-Replacing members}" | grep -m 1 "^$1" || fail "the page lacks '$1'" >&2
+	pages | "$MANUAL" code /dev/stdin "${section:-Replacing members}" | grep -m 1 "^$1" || fail "the page lacks '$1'" >&2
 }
 
 # retried DESCRIPTION CODE: the administrator repeats the code until it succeeds.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests examples/kubernetes on a real kubelet: the unedited manifests refuse to give each node its own locks, the workloads
-# run, and jobs survive an update from the last release, and a rollback. Rounds of faults follow, and then the manual's steps for
+# run, and jobs survive an update from the last release, and a rollback. Rounds of faults follow, and then its README's steps for
 # going back and for skipping a release. LOKT_NODE is `single` or `cluster`; a cluster has a second host outside Kubernetes.
 # LOKT_ROUNDS is 6 by default, one round for each fault. A single node uses the release's manifests, which must work with
 # today's image.
@@ -207,11 +207,11 @@ pod_works
 refute "the referee sees an overlap" flock -n $R/flock true
 echo "$round rounds, $(wc -l <$R/log) jobs, no overlap, and no lock stayed"
 
-# ---- going back as lokt-containers(7) says ----
+# ---- going back as examples/kubernetes/README.md says ----
 
 # follow TEXT: runs the page's block with this text.
 follow() {
-	"$MANUAL" block lokt-containers.7 "$1" >lines || fail "the manual has no block with $1"
+	"$MANUAL" block "$lib_tree/examples/kubernetes/README.md" "$1" >lines || fail "the page has no block with $1"
 	check "the block with $1" sh -e lines
 }
 in_pod() { kubectl -n lokt exec ds/loktfs -- "$@"; }

@@ -2,7 +2,7 @@
 # A Kubernetes whose nodes are machines inside the test's machine, with DNS and volumes. Source it after lib.sh.
 # Each node has a noexec /var/lib, which survives a crash, and sees the folder $R at /run/lokt/referee. Services have no proxy.
 #
-#	$NODES   the numbers of the nodes: as many as LOKT_NODES, or one       $T/examples   a copy, for the lines of the manual
+#	$NODES   the numbers of the nodes: as many as LOKT_NODES, or one       $T/examples   a copy, for the lines of its pages
 
 need kubelet kube-apiserver kube-controller-manager kube-scheduler kubectl coredns etcd etcdctl openssl
 . "$lib_tree/tests/platforms/containers/node-lib.sh" || exit 1
@@ -103,9 +103,11 @@ nodes_start() {
 
 # ---- Lokt on these nodes ----
 
-# follow TEXT [SED]: runs the block of lokt-containers(7) with this text, or what SED leaves of it. Its output is in $T/said.
+# follow TEXT [SED]: runs the block with this text, or what SED leaves of it. The block is in examples/kubernetes/README.md, or in
+# the part of examples/etcd.md for Kubernetes. Its output is in $T/said.
 follow() {
-	"$MANUAL" block lokt-containers.7 "$1" >lines || fail "the manual has no block with $1"
+	sed -n '/^## On Kubernetes/,$p' "$lib_tree/examples/etcd.md" | cat "$lib_tree/examples/kubernetes/README.md" - |
+		"$MANUAL" block /dev/stdin "$1" >lines || fail "the pages have no block with $1"
 	sh -exc "$(sed "${2-}" lines)" >said 2>&1 || fail "$(tail said; kubectl get pods -A -o wide)"
 }
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the commands in the section KUBERNETES of lokt-containers(7) as printed, from the installation to the removal.
+# Runs the commands for Kubernetes in examples/kubernetes/README.md and etcd.md as printed, from the installation to the removal.
 # With LOKT_NODES=3 it also replaces a member of etcd, and installs again.
 export LOKT_TEST_LIMIT=${LOKT_TEST_LIMIT:-1800}
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The long proof of lokt-containers(7): drains, crashes, restarts of etcd, updates and rollbacks on three nodes.
+# The long proof of examples/kubernetes: drains, crashes, restarts of etcd, updates and rollbacks on three nodes.
 # README.md has its rules. It measures times, so it needs an idle machine, and is no part of tools/test.
 export LOKT_TEST_LIMIT=${LOKT_TEST_LIMIT:-7200} LOKT_NODES=3
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
@@ -48,12 +48,12 @@ settle() {
 	for lock in "${locks[@]}"; do await "round $round: the contenders for $lock" contended "$lock"; done
 }
 
-# passes LOCK FAULT: if the job was on the node of the fault, another one begins within the time in the manual's table.
+# passes LOCK FAULT: if the job was on the node of the fault, another one begins within the time in the table of its README.
 passes() {
 	local ms limit column=2
 	[ "$(node_of "$1")" = "$node" ] || return 0
 	[ "$1" = plain ] || column=3
-	limit=$("$MANUAL" table lokt-containers.7 'Outages and crashes' | grep "$2" | cut -f $column)
+	limit=$("$MANUAL" table "$lib_tree/examples/kubernetes/README.md" 'Outages and crashes' | grep "$2" | cut -f $column)
 	await "round $round: the next job of $1" has_passed "$1"
 	ms=$(grep -A 1 -xF "${job[$1]}" "$R/$1.log" | awk 'NR == 2 { printf "%d", ($3 - $4) * 1000 }')
 	echo "	$1 passed on after $ms ms"

@@ -116,7 +116,7 @@ static void members_check(struct doctor *doctor, const struct cluster_view *clus
 		advice = "correct the errors above";
 	else if (!led)
 		advice = "bring a majority of the members back; "
-			 "if they are lost for good, see FAILURES in lokt-cluster(7)";
+			 "if they are lost for good, see Lokt's examples/etcd.md";
 	if (!led)
 		doctor_add(doctor, LEVEL_FAIL, "quorum", advice,
 			"no leader is known; %d of %d members are reachable", reached, count);
