@@ -45,11 +45,13 @@ refute "etcd without a user" admin 'env -u ETCDCTL_USER etcdctl get lokt/'
 # ---- a single host becomes the first host ----
 check "a single host" admin 'lokt mount; lokt lock moved 1h; echo data >/mnt/lokt/files/f'
 follow 'lokt status --hosts' '/^install /!d'
-follow 'lokt freeze @all' "$brief"
+options=$(block 'lokt status --hosts' | grep -oE '(cluster|user)=[^ ]*' | paste -sd ,)
+check "the move" admin "$("$MANUAL" block lokt.1 'lokt import lokt.json' | sed "s|cluster=prod[^ ]*|$options|; $brief")"
 check "the moved host stops" inside lokt unmount
 follow 'lokt status --hosts' "$brief"
 check "it is unmounted" inside lokt unmount
-block '[Service]' | sed "$brief" | install -Dm 644 /dev/stdin "$G/etc/systemd/system/loktfs@mnt-lokt.service.d/override.conf"
+block '[Service]' | sed "$brief; s|cluster=|state=/var/lib/lokt-prod,&|" |
+	install -Dm 644 /dev/stdin "$G/etc/systemd/system/loktfs@mnt-lokt.service.d/override.conf"
 check "the unit starts" admin 'systemctl daemon-reload; systemctl enable --now loktfs@mnt-lokt'
 wait_until 10 state_is /mnt/lokt serving || fail "the unit does not serve"
 admin 'export LOKT_MOUNT=/mnt/lokt'

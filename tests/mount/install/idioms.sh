@@ -304,9 +304,10 @@ same "the idioms of each file" "$(
 		1 examples/cluster.sh
 		1 examples/cron.sh
 		3 examples/deploy.sh
+		1 examples/leader.md
 		3 fs/files/views/readme.txt
-		24 tools/docs/README.md
-		3 tools/docs/lokt-cluster.7.md
+		23 tools/docs/README.md
+		2 tools/docs/lokt-cluster.7.md
 		6 tools/docs/lokt-cron.7.md
 		1 tools/docs/lokt-guard.7.md
 		15 tools/docs/lokt-jobs.7.md
@@ -314,7 +315,7 @@ same "the idioms of each file" "$(
 		20 tools/docs/lokt.5.md
 	END
 )" "$(printf '%s\n' "${origins[@]}" | sort | uniq -c | sed 's/^ *//')"
-same "those that take something, and those with files alone" "83 30" "${#takers[@]} $alone"
+same "those that take something, and those with files alone" "82 30" "${#takers[@]} $alone"
 
 # ---- refusals, and the end of the mount ----
 
