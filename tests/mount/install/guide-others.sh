@@ -144,9 +144,10 @@ waits 1 "$bob" "$(recipe 'lokt guard index -- ./rebuild.sh')"
 let_go "$holder"
 ran_is "readers and a writer" "search rebuild"
 
-# lines PATTERN: prints the guide's guards that follow this pattern, with the test's programs.
+# lines PATTERN: prints the guards of the guide and of leader.md that follow this pattern, with the test's programs.
 lines() {
-	sed -nE "s,^$1(lokt guard .*),\1,p" "$lib_tree"/tools/docs/{README,lokt-jobs.7,lokt-cron.7}.md | sed 's,/srv/,./,g'
+	sed -nE "s,^$1(lokt guard .*),\1,p" "$lib_tree"/{tools/docs/{README,lokt-jobs.7,lokt-cron.7},examples/leader}.md |
+		sed 's,/srv/,./,g'
 }
 
 # hold_name LINE: Ada holds the name of that guard.

@@ -34,7 +34,7 @@ follow() {
 	count=$(env -C "$home" -u XDG_STATE_HOME -u LOKT_OWNER -u LOKT_AGENT_ID HOME="$home" PATH="$home/.local/bin:$PATH" \
 		TMPDIR="$T" PYTHONUTF8=1 BRANCH=feature/login python3 "$lib_tree/tests/harness/helpers/transcript.py" "$guide" "${rules[@]}" \
 		"${@:2}") || fail "the guide is wrong for $1"
-	same "the commands in the guide" 114 "$count"
+	same "the commands in the guide" 107 "$count"
 }
 
 # The sentences name flags too.
