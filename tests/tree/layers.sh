@@ -11,7 +11,8 @@
 #         Only tools/demos/playground/ uses libcurl, and only its web/ uses libmicrohttpd.
 #         Only tools/lokt/base/json_exact.c calls cJSON's printer, which changes large integers
 # examples/   none of these: they use the mount
-# tests/  core/, and the mount; fuzz/, sim/server/ and sim/cluster/ the daemon too, and fuzz/ and sim/guard/ the tools
+# tests/  core/, and the mount; fuzz/, sim/server/ and sim/cluster/ the daemon too, and fuzz/, sim/guard/ and
+#         playground/ the tools
 #
 # Within core/, fs/ and tools/, a folder includes only itself and those after it in `rooms`.
 # The same holds for calls and variables, but for host_open()'s reference to backend_cluster. Each folder
@@ -88,6 +89,7 @@ check_includes() {
 			tests:*)
 				[[ $file = tests/@(fuzz|sim/cluster|sim/server)/* && $name = fs/* ]] && continue # the daemon, without a kernel
 				[[ $file = tests/fuzz/* && $name = tools/* ]] && continue
+				[[ $file = tests/playground/* && -f $tree/tools/demos/$name ]] && continue
 				[[ $file = tests/sim/guard/* && -f $tree/tools/lokt/$name ]] && continue
 				[[ $name = core/* ]] || own "$tree" "$file" "$name" tests && continue
 				;;
