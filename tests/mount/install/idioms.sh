@@ -315,7 +315,7 @@ same "the idioms of each file" "$(
 		20 tools/docs/lokt.5.md
 	END
 )" "$(printf '%s\n' "${origins[@]}" | sort | uniq -c | sed 's/^ *//')"
-same "those that take something, and those with files alone" "82 30" "${#takers[@]} $alone"
+same "those that take something, and those with files alone" "83 30" "${#takers[@]} $alone"
 
 # ---- refusals, and the end of the mount ----
 
