@@ -133,7 +133,7 @@ static const struct {
 	[LIMIT_LEASES] = NAMED("max_leases"),
 	[LIMIT_FREEZES] = NAMED("max_freezes"),
 	[LIMIT_READERS] = NAMED("max_readers"),
-	[LIMIT_VIEWS] = NAMED("max_views"),
+	[LIMIT_VIEWS] = NAMED(OPTION_VIEWS),
 	[LIMIT_NAMES] = NAMED("max_names"),
 	[LIMIT_FILES] = NAMED("max_files"),
 	[LIMIT_SPACE] = NAMED("max_space"),
