@@ -4,8 +4,10 @@
 #include <stdint.h>
 #include <string.h>
 
-#define EXACT_MAX                                                                                  \
-	(1ULL << 53) /* a line with a larger number is left to json_parse(), which keeps its digits */
+#include "core/base/scan.h"
+
+/* A line with a larger number is left to json_parse(), which keeps its digits. */
+static constexpr uint64_t EXACT_MAX = 1ULL << 53;
 
 /* Returns true if all bytes are printable ASCII, and none is a backslash. It has no branch, so that it can be vectorized. */
 static bool is_plain(const char *line, size_t len)
@@ -17,51 +19,40 @@ static bool is_plain(const char *line, size_t len)
 	return !odd && !memchr(line, '\\', len);
 }
 
-/* Takes the string whose opening quote is at `at`, and ends it with a NUL. Returns what follows, or NULL if there is no string. */
-static char *string_take(char *at, char **string)
+/* Reads the value of a member whose key is read. `room` is where its strings go. Returns the room that is left after them. */
+static char *member_read(struct scan *scan, cJSON *member, char *room, const char *end)
 {
-	char *end = *at == '"' ? strchr(at + 1, '"') : nullptr;
+	*member = (cJSON){.type = cJSON_String, .string = room};
+	room += strlen(room) + 1;
+	if (*scan->at == '"') {
+		scan_string(scan, member->valuestring = room, (size_t)(end - room));
+		return room + strlen(room) + 1;
+	}
+	const uint64_t number = scan_u64(scan);
 
-	if (!end)
-		return nullptr;
-	*string = at + 1;
-	*end = '\0';
-	return end + 1;
-}
-
-/* Takes a key and its value. Returns what follows, or NULL. */
-static char *member_take(char *at, cJSON *member)
-{
-	uint64_t number = 0;
-
-	*member = (cJSON){.type = cJSON_String};
-	if (!(at = string_take(at, &member->string)) || *at++ != ':')
-		return nullptr;
-	if (*at < '0' || *at > '9')
-		return string_take(at, &member->valuestring);
-	for (; *at >= '0' && *at <= '9' && number < EXACT_MAX / 10; at++)
-		number = number * 10 + (uint64_t)(*at - '0');
+	scan->bad |= number >= EXACT_MAX;
 	member->type = cJSON_Number;
 	member->valuedouble = (double)number;
-	return at;
+	return room;
 }
 
+/* The strings always fit into plain::text, because each loses two quotes and gains one NUL. */
 bool plain_parse(struct plain *plain, const char *line, size_t len)
 {
-	if (len >= sizeof(plain->text) || *line != '{' || !is_plain(line, len))
-		return false;
-	char *at = memcpy(plain->text, line, len + 1);
-	const cJSON *const end = plain->members + sizeof(plain->members) / sizeof(cJSON);
+	struct scan scan = {.at = line, .end = line + len};
+	char *room = plain->text, *const end = room + sizeof(plain->text);
+	cJSON *member = plain->members, **link = &plain->object.child;
 
-	plain->object = (cJSON){.type = cJSON_Object, .child = plain->members};
-	for (cJSON *member = plain->members; member < end; member++) {
-		if (!(at = member_take(at + 1, member)))
-			break;
-		if (*at != ',')
-			return strcmp(at, "}") == 0;
-		member->next = member + 1;
+	if (len >= sizeof(plain->text) || !is_plain(line, len) || !scan_take(&scan, '{'))
+		return false;
+	plain->object = (cJSON){.type = cJSON_Object};
+	for (; scan_member(&scan, room, (size_t)(end - room)); member++) {
+		if (member == plain->members + PLAIN_MEMBERS)
+			return false;
+		room = member_read(&scan, *link = member, room, end);
+		link = &member->next;
 	}
-	return false;
+	return !scan.bad && scan.at == scan.end;
 }
 
 const struct event *plain_event(struct plain *plain)

@@ -1,5 +1,5 @@
-/* Parses the usual line of the log, which has only whole numbers and ASCII strings without escapes. It allocates nothing, and so
- * takes a tenth of the time of json_parse(). */
+/* Parses the usual line of the log, which has only whole numbers and ASCII strings without escapes. It uses core/base/scan.h, and
+ * allocates nothing, so it is several times faster than json_parse(). */
 #ifndef TOOLS_VIEW_PLAIN_H
 #define TOOLS_VIEW_PLAIN_H
 
@@ -9,9 +9,11 @@
 
 #include "view.h"
 
+static constexpr size_t PLAIN_MEMBERS = 40;
+
 /* The memory of a parsed line. */
 struct plain {
-	cJSON object, members[40];
+	cJSON object, members[PLAIN_MEMBERS];
 	char text[1024];
 	struct event event;
 };

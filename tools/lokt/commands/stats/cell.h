@@ -4,7 +4,7 @@
 
 #include <stdint.h>
 
-#include "run.h"
+#include "client/view/run.h"
 
 #define CELL_TEXT 32 /* the buffer size for cell_duration() */
 

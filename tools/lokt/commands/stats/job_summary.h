@@ -4,7 +4,7 @@
 #define TOOLS_STATS_JOB_SUMMARY_H
 
 #include "client/view/view.h"
-#include "run.h"
+#include "client/view/run.h"
 
 #define JOB_SUMMARY_ANYBODY                                                                        \
 	(-1) /* the `uid` for job_summary_make() that selects the runs of all users */

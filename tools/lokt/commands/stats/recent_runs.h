@@ -5,7 +5,7 @@
 
 #include <stddef.h>
 
-#include "run.h"
+#include "client/view/run.h"
 
 #define RECENT_RUNS_ENDED 16 /* most finished runs that the timeline keeps */
 #define RECENT_RUNS_OPEN 8   /* the timeline shows up to this many holders and as many waiters */

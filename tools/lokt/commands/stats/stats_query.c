@@ -17,11 +17,10 @@
 #include "client/freeze.h"
 #include "client/log/history.h"
 #include "client/records.h"
+#include "client/view/run_line.h"
 #include "client/view/view.h"
 #include "core/base/outcome.h"
 #include "core/base/run_label.h"
-#include "line.h"
-#include "run.h"
 
 /* ---- the holders, waiters and freezes of the status ---- */
 

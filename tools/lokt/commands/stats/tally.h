@@ -9,7 +9,7 @@
 #include <stddef.h>
 
 #include "core/base/tree.h"
-#include "run.h"
+#include "client/view/run.h"
 #include "histogram.h"
 
 #define TALLY_ROWS 10000

@@ -1,5 +1,5 @@
-/* See line.h. */
-#include "line.h"
+/* See run_line.h. */
+#include "run_line.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* Defines struct run, which describes one thing that happened at a lock: a hold, a wait, a series of refusals, or a
  * freeze. */
-#ifndef TOOLS_STATS_RUN_H
-#define TOOLS_STATS_RUN_H
+#ifndef TOOLS_VIEW_RUN_H
+#define TOOLS_VIEW_RUN_H
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,6 +1,7 @@
-/* Parses one line of the audit log. It allocates no memory, since the log may have a million lines. */
-#ifndef TOOLS_STATS_LINE_H
-#define TOOLS_STATS_LINE_H
+/* Decodes one line of the audit log into a struct run. It uses core/base/scan.h instead of cJSON, and allocates no memory, since the
+ * log may have a million lines. */
+#ifndef TOOLS_VIEW_RUN_LINE_H
+#define TOOLS_VIEW_RUN_LINE_H
 
 #include <stddef.h>
 
