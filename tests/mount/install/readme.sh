@@ -103,6 +103,8 @@ team_follow() {
 	enter "lokt guard other -E 75 -c 'exit 2'" 'FAILED 2'
 	works 'lokt lock other 1h'
 	check "a member releases by force" colleague "$member" 'lokt unlock other --force'
+	works "$(<"$sharing")" worked
+	quoted 'lokt queue gpu'
 	works 'sudo lokt unmount --forget /mnt/lokt && sudo rmdir /mnt/lokt'
 	check "root's state is gone" umount -l /var/lib
 	rm /run/bin/lokt{,fs}
@@ -120,7 +122,6 @@ follow() {
 	*--boot*) enter "$text" '…@reboot' ;;
 	*playground*) works "$text" && works "(cd / && PATH=/none $(sed -n 's/.*Stop with: //p' said))" ;;
 	*admins=*) team_follow "$text" ;;
-	*build.sh*) works "$text" $'built\nworked' ;;
 	*tools/install*)
 		lokt_start
 		works "$text" "    sudo '$home/.local/bin/loktfs' --upgrade $M"
@@ -138,19 +139,17 @@ quoted() {
 	works "$@"
 }
 
-# tasks_follow: pastes each line of the table of common tasks. The one for make goes into a Makefile.
+# tasks_follow: pastes each line of the table of tasks.
 tasks_follow() {
 	local task count=0
-	works "CUSTOMER='acme/eu:42'"
 	while IFS= read -r task; do
 		case $task in
-		deploy:*) echo "$task" >"$tree/Makefile" && works 'make deploy' worked ;;
-		*job.sh) works "$task" worked ;;
-		*) works "$task" 'repo is leased to' ;;
+		*build.sh*) works "$task" $'built\nworked' ;;
+		*) works "$task" worked ;;
 		esac
 		count=$((count + 1))
-	done < <(sed -n '/^## Common tasks/,/^## Use/s/^| .* | `\(.*\)` |$/\1/p' "$readme")
-	same "the common tasks" 8 $count
+	done < <(sed -n '/^| task |/,/^$/s/^| .* | `\(.*\)` |$/\1/p' "$readme")
+	same "the tasks" 5 $count
 }
 
 tm new-session -d -s show -x 300 -y 50 cat || fail "no terminal"
@@ -164,13 +163,12 @@ for shell in 'bash --norc' 'zsh -f'; do
 	sees '^ready>'
 	works "trap 'echo FAILED \$?' ERR"
 	enter $'false\ntrue' 'FAILED 1'
-	# The opening example is for a reader who has installed and mounted Lokt.
-	installing=$(grep -l '^tools/install' blocks/*)
-	follow "$installing"
+	# team_follow pastes the block about a fair pool, which is for the team's mount.
+	installing=$(grep -l '^tools/install' blocks/*) sharing=$(grep -l -e --fair blocks/*)
 	for block in blocks/*; do
-		[ "$block" = "$installing" ] || follow "$block"
+		[ "$block" = "$sharing" ] || follow "$block"
 	done
-	same "the pasted blocks" 15 $pasted
+	same "the pasted blocks" 13 $pasted
 	tasks_follow
 	check "the mosaic has used the mount" as_user grep -q '"name":"mosaic"' /mnt/lokt/audit.jsonl
 	works wait
