@@ -94,6 +94,28 @@ async function newerVersion(page) {
 	assert.deepEqual([description, status, metadata], ['mine', 'Active', { by: 'me' }]);
 }
 
+/** Where both have changed a field to different values, the dialog shows the other's value, as text. */
+async function clash(page) {
+	const { id } = await visitor(page, 'POST', '', { name: 'clashing' });
+	await click(page, 'clashing');
+	await field(page, 'name').fill('renamed by me');
+	await field(page, 'description').fill('mine');
+	await field(page, 'status').selectOption('Active');
+	await field(page, 'metadata').fill('{"by": "me"}');
+	await visitor(page, 'PUT', `/${id}`, { description: '<i>theirs</i>', status: 'Active', metadata: { by: 'them' } });
+	await click(page, 'Save');
+	await click(page, 'Load the newer version');
+	await sees(page, '.history li', '{"by":"them"}');
+	assert.deepEqual(await page.locator('.clash:visible q').allTextContents(), ['<i>theirs</i>', '{"by":"them"}']);
+	assert.equal(await page.getAttribute(':focus', 'name'), 'description');
+	await shoot(page, 'clash', false);
+	await click(page, 'Save');
+	await closed(page);
+	await click(page, 'renamed by me');
+	assert.deepEqual([await field(page, 'description').inputValue(), await page.locator('.clash:visible').count()], ['mine', 0]);
+	await click(page, 'Cancel', '#editor');
+}
+
 /** The reply to a slow save takes away nothing that was typed after it, in another dialog or in the same. */
 async function slowSave(page) {
 	let send = await delay(page, 'POST');
@@ -262,4 +284,4 @@ async function startAgain(page) {
 	assert.equal((await visitor(page, 'GET', `/${id}`)).name, 'lasting');
 }
 
-export default { doubleClick, quickTakes, newerVersion, slowSave, lostReply, keyboard, advice, otherNode, startAgain };
+export default { doubleClick, quickTakes, newerVersion, clash, slowSave, lostReply, keyboard, advice, otherNode, startAgain };

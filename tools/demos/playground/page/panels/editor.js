@@ -60,7 +60,7 @@ const copies = ({ nodes }) => nodes.map(({ id, version }) => tinted(id, `Node ${
 
 /** @param {{versions: Item[]}} answer */
 const history = ({ versions }) => versions.toSorted((a, b) => b.version - a.version).map((item) =>
-	make('li', {}, [`v${item.version}`, clock(item.updated_at), item.name, item.status, item.description].filter(Boolean).join(' · ')));
+	make('li', {}, [`v${item.version}`, clock(item.updated_at), item.name, item.status, item.description, JSON.stringify(item.metadata)].filter(Boolean).join(' · ')));
 
 /** @param {?Pick<Item, 'name'|'description'|'status'|'metadata'>} item */
 const textsOf = (item) => (item ? [item.name, item.description, item.status, JSON.stringify(item.metadata)] : ['', '', 'Draft', '{}']);
@@ -75,6 +75,7 @@ function fill(item) {
 		field.value = text;
 		original[index] = field.value; // A field may change line breaks.
 		field.value = kept ?? text;
+		show(dialog, `#${field.name}-clash`, '');
 	});
 	mark(name, '');
 	mark(metadata, '');
@@ -125,12 +126,18 @@ async function save() {
 	return finish(current ? request('PUT', `/api/items/${current.id}`, { body, version: current.version }) : create(opening, body), `Saved ${body.name}`);
 }
 
+/** Loads the newer version. Below each field that both have changed, it shows what the other visitor has saved. */
 function reload() {
 	const asker = opening;
 	return get(`/api/items/${asker.id}`).then((item) => {
 		if (asker !== opening) return;
+		const older = [...original];
 		fill(item);
-		name.focus();
+		const clashes = fields.filter((field, index) => original[index] !== older[index] && original[index] !== field.value);
+		for (const field of clashes) {
+			show(dialog, `#${field.name}-clash`, ['Someone else changed this too. Saving replaces their value: ', make('q', {}, original[fields.indexOf(field)])]);
+		}
+		(clashes[0] ?? name).focus();
 	}, (error) => refuse(asker, error));
 }
 
