@@ -30,8 +30,8 @@ async function validation(page) {
 /** Two people edit one item on two nodes. */
 async function versions(page) {
 	await create(page, MARKUP);
-	await sees(page, '#items tr', /Draft\s*v1\s*replicated/);
-	await sees(page, '.changes li', new RegExp(`Created ${MARKUP}, v1\\s*replicated`));
+	await sees(page, '#items tr', /Draft\s*first\s*replicated/);
+	await sees(page, '.changes li', new RegExp(`Created ${MARKUP}\\s*replicated`));
 	await sees(page, '#audit li', /^Item changes were saved[^]*files\/items\//);
 	const other = await open(1);
 	await click(page, MARKUP);
@@ -43,7 +43,7 @@ async function versions(page) {
 	await click(page, 'Save');
 	await sees(page, '.refusal', 'newer version');
 	await click(page, 'Load the newer version');
-	await sees(page, '.history', /v2.*Active.*v1.*Draft/);
+	await sees(page, '.history', /v2.*Active.*first.*Draft/);
 	await sees(page, '#editor .copies', /0: v2.*1: v2.*2: v2/);
 	assert.equal(await page.getByLabel('Description').inputValue(), MARKUP);
 	assert.equal(await page.locator('i').count(), 0);
@@ -53,6 +53,22 @@ async function versions(page) {
 	await sees(other, '.total', /^0 items/);
 	await sees(other, '.changes li', `Deleted ${MARKUP}`);
 	await other.close();
+}
+
+/** An item that is created after a deletion has a higher number than 1, but it is still the item's first version. */
+async function firstVersion(page) {
+	const { id } = await (await page.request.post(`${urls[0]}/api/items`, { data: { name: 'former' } })).json();
+	await page.request.delete(`${urls[0]}/api/items/${id}`, { failOnStatusCode: true });
+	await create(page, 'latter');
+	assert.equal(await page.textContent('#items tr:has-text("latter") .version'), 'first');
+	await sees(page, '.changes .grow', /^Created latter$/);
+	await click(page, 'latter');
+	await sees(page, '#editor h2', /first$/);
+	await sees(page, '.history', /^first/);
+	await sees(page, '#editor .copies', 'Node 0: first');
+	await click(page, 'Delete');
+	await click(page, 'Delete permanently');
+	await sees(page, '.total', /^0 items/);
 }
 
 async function search(page) {
@@ -72,4 +88,4 @@ async function search(page) {
 	await page.getByLabel('Filter by status').selectOption('');
 }
 
-export default { validation, versions, search };
+export default { validation, versions, firstVersion, search };

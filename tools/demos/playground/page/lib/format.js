@@ -17,5 +17,9 @@ export const duration = (ms) => (ms < 1000 ? `${ms.toFixed(ms < 10 ? 1 : 0)} ms`
 /** The local time of day. @param {string|number} time */
 export const clock = (time) => new Date(time).toTimeString().slice(0, 8);
 
+/** Names an item's version. The first has no number, because an item whose id the page chose starts above all deleted versions.
+ * @param {import('./types.js').Item} item */
+export const versionOf = (item) => (item.updated_at === item.created_at ? 'first' : `v${item.version}`);
+
 /** @param {string} text */
 export const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);

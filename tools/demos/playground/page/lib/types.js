@@ -33,7 +33,7 @@
  *   path?: string, to?: string, reason?: string, detail?: string, exit?: number, cooldown?: number, text: string}} Line
  *   One entry of the audit log. `text` is its original JSON.
  * @typedef {{id: string, name: string, description: string, status: string, metadata: unknown, version: number,
- *   updated_at: string, replicated?: boolean}} Item
+ *   created_at: string, updated_at: string, replicated?: boolean}} Item
  * @typedef {{event: 'item'|'items'|'reconnect', serial: number, time: number, op?: string, id?: string, version?: number, count?: number,
  *   replicated?: boolean}} Change A change of an item, a sum of many, or a gap in the stream. `serial` counts them.
  */

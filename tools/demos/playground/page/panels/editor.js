@@ -4,7 +4,7 @@
 import { act, onClick } from '../lib/action.js';
 import { get, request } from '../lib/api.js';
 import { find, make, show, tinted } from '../lib/dom.js';
-import { capital, clock } from '../lib/format.js';
+import { capital, clock, versionOf } from '../lib/format.js';
 
 const dialog = find(document, 'dialog#editor');
 const name = find(dialog, 'input');
@@ -55,12 +55,15 @@ async function showPart(item, part, selector, render) {
 	if (item === current) find(dialog, selector).replaceChildren(...children);
 }
 
-/** @param {{nodes: {id: number, version: ?number}[]}} answer */
-const copies = ({ nodes }) => nodes.map(({ id, version }) => tinted(id, `Node ${id}: ${version ? `v${version}` : 'no copy, or no answer'}`));
+/** @param {{nodes: {id: number, version: ?number}[]}} answer @param {Item} item */
+const copies = ({ nodes }, item) => nodes.map(({ id, version }) => {
+	if (!version) return tinted(id, `Node ${id}: no copy, or no answer`);
+	return tinted(id, `Node ${id}: ${version === item.version ? versionOf(item) : `v${version}`}`);
+});
 
 /** @param {{versions: Item[]}} answer */
 const history = ({ versions }) => versions.toSorted((a, b) => b.version - a.version).map((item) =>
-	make('li', {}, [`v${item.version}`, clock(item.updated_at), item.name, item.status, item.description, JSON.stringify(item.metadata)].filter(Boolean).join(' · ')));
+	make('li', {}, [versionOf(item), clock(item.updated_at), item.name, item.status, item.description, JSON.stringify(item.metadata)].filter(Boolean).join(' · ')));
 
 /** @param {?Pick<Item, 'name'|'description'|'status'|'metadata'>} item */
 const textsOf = (item) => (item ? [item.name, item.description, item.status, JSON.stringify(item.metadata)] : ['', '', 'Draft', '{}']);
@@ -79,13 +82,13 @@ function fill(item) {
 	});
 	mark(name, '');
 	mark(metadata, '');
-	show(dialog, 'h2', item ? `Item ${item.id.slice(0, 8)}, version ${item.version}` : 'New item');
+	show(dialog, 'h2', item ? `Item ${item.id.slice(0, 8)}, version: ${versionOf(item)}` : 'New item');
 	show(dialog, '.refusal', '');
 	show(dialog, '.delete', 'Delete');
 	find(dialog, '.reload').hidden = true;
 	find(dialog, '.stored').hidden = find(dialog, '.delete').hidden = !item;
 	if (!item) return;
-	showPart(item, 'replication', '.copies', copies);
+	showPart(item, 'replication', '.copies', (answer) => copies(answer, item));
 	showPart(item, 'history', '.history', history);
 }
 

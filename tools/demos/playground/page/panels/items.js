@@ -3,7 +3,7 @@
 import { enable, onClick } from '../lib/action.js';
 import { get, poll } from '../lib/api.js';
 import { find, list, make, show, stamp } from '../lib/dom.js';
-import { capital, clock, count, number } from '../lib/format.js';
+import { capital, clock, count, number, versionOf } from '../lib/format.js';
 import { on } from '../lib/live.js';
 import { inView, later } from '../lib/screen.js';
 import { edit } from './editor.js';
@@ -38,7 +38,7 @@ function showBadge(row, replicated) {
 /** @param {HTMLElement} row @param {Change} change */
 function showChange(row, { op, id, version, count: total, replicated }) {
 	const name = names.get(id) ?? (id?.includes(BENCHMARK) ? 'a benchmark item' : `item ${id?.slice(0, 8)}`);
-	show(row, '.grow', op ? `${capital(op)}d ${name}${version ? `, v${version}` : ''}` : `${count(total ?? 0, 'change')} (grouped)`);
+	show(row, '.grow', op ? `${capital(op)}d ${name}${op === 'update' ? `, v${version}` : ''}` : `${count(total ?? 0, 'change')} (grouped)`);
 	showBadge(row, replicated || shown.some((item) => item.id === id && item.version === version && item.replicated));
 }
 
@@ -47,7 +47,7 @@ function showItem(row, item) {
 	show(row, '.id', item.id.slice(0, 8));
 	show(row, '.link', item.name);
 	show(row, '.status', item.status);
-	show(row, '.version', `v${item.version}`);
+	show(row, '.version', versionOf(item));
 	showBadge(row, isReplicated(item));
 	find(row, '.link').onclick = () => edit(item, refresh);
 }
