@@ -8,7 +8,8 @@ start_command() {
 }
 
 playground_start
-browse main.js doubleClick quickTakes newerVersion clash slowSave lostReply keyboard advice otherNode startAgain || fail "a scene failed"
+browse main.js doubleClick quickTakes newerVersion clash deletedMeanwhile slowSave lostReply keyboard advice otherNode startAgain ||
+	fail "a scene failed"
 playground_stop
 
 check "a node starts alone" "$PLAYGROUND" start --dir "$DIR" --auth --node-id 0 --port "${PORTS[0]}" --peers "${PORTS[2]},${PORTS[1]}"

@@ -116,6 +116,21 @@ async function clash(page) {
 	await click(page, 'Cancel', '#editor');
 }
 
+/** What was typed for an item that someone has deleted can be saved as a new item. */
+async function deletedMeanwhile(page) {
+	const { id } = await visitor(page, 'POST', '', { name: 'doomed', status: 'Active' });
+	await click(page, 'doomed');
+	await field(page, 'description').fill('rescued');
+	await page.request.delete(`${urls[0]}/api/items/${id}`, { failOnStatusCode: true });
+	await click(page, 'Save');
+	await sees(page, '.refusal', 'Someone has deleted this item');
+	await shoot(page, 'deleted', false);
+	await click(page, 'Save as a new item');
+	await closed(page);
+	const { items } = await visitor(page, 'GET', '?name=doomed');
+	assert.deepEqual(items.map((item) => [item.id === id, item.description, item.status]), [[false, 'rescued', 'Active']]);
+}
+
 /** The reply to a slow save takes away nothing that was typed after it, in another dialog or in the same. */
 async function slowSave(page) {
 	let send = await delay(page, 'POST');
@@ -284,4 +299,4 @@ async function startAgain(page) {
 	assert.equal((await visitor(page, 'GET', `/${id}`)).name, 'lasting');
 }
 
-export default { doubleClick, quickTakes, newerVersion, clash, slowSave, lostReply, keyboard, advice, otherNode, startAgain };
+export default { doubleClick, quickTakes, newerVersion, clash, deletedMeanwhile, slowSave, lostReply, keyboard, advice, otherNode, startAgain };

@@ -6,6 +6,8 @@ import { get, request } from '../lib/api.js';
 import { find, make, show, tinted } from '../lib/dom.js';
 import { capital, clock, versionOf } from '../lib/format.js';
 
+const DELETED = 'Someone has deleted this item.';
+
 const dialog = find(document, 'dialog#editor');
 const name = find(dialog, 'input');
 const description = find(dialog, 'textarea[name=description]');
@@ -41,9 +43,19 @@ function checkMetadata() {
 	}
 }
 
+/** Turns the dialog of a deleted item into that of a new one, with the same text in all fields. */
+function offerNew() {
+	opening.id = newId();
+	original = [];
+	fill(null);
+	show(dialog, '.refusal', `${DELETED} You can save these fields as a new item.`);
+	show(dialog, '.save', 'Save as a new item');
+}
+
 /** Shows a failed request inside the dialog, which keeps what was typed. @param {typeof opening} asker @param {any} error */
 function refuse(asker, error) {
-	if (asker !== opening || !dialog.open) throw error;
+	if (asker !== opening || !dialog.open) throw error.status === 404 ? new Error(DELETED) : error;
+	if (error.status === 404) return offerNew();
 	show(dialog, '.refusal', error.status === 412 ? 'Nothing was changed, because someone has saved a newer version. Load it, which keeps your changes, then try again.' : capital(error.message));
 	find(dialog, '.reload').hidden = error.status !== 412;
 }
@@ -51,7 +63,7 @@ function refuse(asker, error) {
 /** Fills a list from the item's `part` of the API. @param {Item} item @param {string} part @param {string} selector @param {(answer: any) => Node[]} render */
 async function showPart(item, part, selector, render) {
 	show(dialog, selector, 'Loading…');
-	const children = await get(`/api/items/${item.id}/${part}`).then(render, (error) => [capital(error.message)]);
+	const children = await get(`/api/items/${item.id}/${part}`).then(render, (error) => [error.status === 404 ? DELETED : capital(error.message)]);
 	if (item === current) find(dialog, selector).replaceChildren(...children);
 }
 
@@ -84,6 +96,7 @@ function fill(item) {
 	mark(metadata, '');
 	show(dialog, 'h2', item ? `Item ${item.id.slice(0, 8)}, version: ${versionOf(item)}` : 'New item');
 	show(dialog, '.refusal', '');
+	show(dialog, '.save', 'Save');
 	show(dialog, '.delete', 'Delete');
 	find(dialog, '.reload').hidden = true;
 	find(dialog, '.stored').hidden = find(dialog, '.delete').hidden = !item;
