@@ -18,6 +18,10 @@ async function validation(page) {
 	await sees(page, '#name-error', 'The name is empty');
 	await page.getByLabel('Metadata').fill('{');
 	await sees(page, '#metadata-error', 'not JSON');
+	await page.getByLabel('Metadata').fill('{"a":1e999}');
+	await page.fill('#editor input', 'infinite');
+	await click(page, 'Save');
+	await sees(page, '.refusal', 'metadata has a number of more than 15 digits');
 	await page.getByLabel('Metadata').fill('{}');
 	await page.fill('#editor input', 'x'.repeat(5000));
 	await click(page, 'Save');
@@ -83,6 +87,8 @@ async function search(page) {
 	await sees(page, '#items', /cedar[^]*\b1 item/);
 	await page.getByLabel('Filter by status').selectOption('Archived');
 	await sees(page, '#items', 'No item matches');
+	await page.getByLabel('Search items').fill('x'.repeat(1001));
+	await sees(page, '#items .empty', 'use at most 1000 bytes');
 	await page.getByLabel('Search items').fill('');
 	await sees(page, '#items', /oak[^]*\b1 item/);
 	await page.getByLabel('Filter by status').selectOption('');

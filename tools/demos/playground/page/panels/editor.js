@@ -32,7 +32,10 @@ function mark(field, error) {
 
 const checkName = () => mark(name, name.value.trim() ? '' : 'The name is empty. Type at least one character.');
 const typed = () => fields.map((field) => field.value);
-const readMetadata = () => JSON.parse(metadata.value.trim() || '{}');
+/** A number that overflows keeps its text, so that the node refuses it. JSON.stringify() would send null.
+ * @param {string} _key @param {unknown} value @param {any} [context] */
+const keepOverflow = (_key, value, context) => (value === Infinity || value === -Infinity ? JSON.rawJSON(context.source) : value);
+const readMetadata = () => JSON.parse(metadata.value.trim() || '{}', keepOverflow);
 
 function checkMetadata() {
 	try {

@@ -63,8 +63,13 @@ async function load() {
 	const query = new URLSearchParams({ limit: `${PAGE}`, offset: `${offset}`, without: BENCHMARK });
 	if (search.value) query.set('q', search.value);
 	if (filter.value) query.set('status', filter.value);
+	let none = search.value || filter.value ? 'No item matches.' : 'There are no items yet. Create one, and all three nodes store it.';
 	/** @type {{items: Item[], total: number}} */
-	const { items, total } = await get(`/api/items?${query}`);
+	const { items, total } = await get(`/api/items?${query}`).catch((error) => {
+		if (error.status !== 400) throw error;
+		none = capital(error.message);
+		return { items: [], total: 0 };
+	});
 	if (offset && offset >= total) {
 		offset = Math.max(0, Math.ceil(total / PAGE) - 1) * PAGE;
 		return load();
@@ -72,7 +77,6 @@ async function load() {
 	shown = items;
 	for (const item of items) names.set(item.id, item.name);
 	render();
-	const none = search.value || filter.value ? 'No item matches.' : 'There are no items yet. Create one, and all three nodes store it.';
 	show(panel, '.empty', total ? '' : none);
 	show(panel, '.total', (total > PAGE ? `${number(offset + 1)} to ${number(offset + items.length)} of ` : '') + count(total, 'item'));
 	enable(find(panel, '.previous'), offset > 0);
