@@ -94,4 +94,15 @@ async function search(page) {
 	await page.getByLabel('Filter by status').selectOption('');
 }
 
-export default { validation, versions, firstVersion, search };
+/** On a phone a long name wraps, even if it is one word. */
+async function longNames() {
+	const page = await open(0, (tab) => tab.setViewportSize({ width: 390, height: 844 }));
+	await page.locator('#items').scrollIntoViewIfNeeded();
+	for (const name of ['Quarterly report for the northern region', 'quarterly_report_northern_region']) await create(page, name);
+	await shoot(page, 'long-names', false);
+	const cut = await page.$$eval('#items :is(td, .link)', (all) => all.filter((each) => each.scrollWidth > each.clientWidth).map((each) => each.textContent));
+	assert.deepEqual(cut, []);
+	await page.close();
+}
+
+export default { validation, versions, firstVersion, search, longNames };
