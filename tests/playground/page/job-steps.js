@@ -1,6 +1,6 @@
 // The browser test of the Jobs panel on the playground's page.
 import assert from 'node:assert/strict';
-import { agreed, click, open, sees, shootWidths, urls } from './browser.js';
+import { agreed, browser, click, open, sees, shootWidths, urls } from './browser.js';
 
 const row = '#jobs tr[data-key^="backup "]';
 const lines = '#jobs .terminal li';
@@ -51,4 +51,18 @@ async function unwatched(page) {
 	await page.waitForSelector('#jobs tr[data-key^="unwatched "]', { state: 'detached' });
 }
 
-export default { jobs, unwatched };
+/** A browser in another time zone than the nodes' shows both times of a row by its own clock. */
+async function timeZone() {
+	const timeZone = 'Pacific/Chatham';
+	const page = await browser.newPage({ timezoneId: timeZone, viewport: { width: 1280, height: 4000 } });
+	const data = { name: 'zoned', seconds: 0.01, overdue: 1 };
+	await page.request.post(`${urls[0]}/_playground/locks/take`, { data, failOnStatusCode: true });
+	await page.goto(urls[0]);
+	await sees(page, '#jobs tr[data-key^="zoned "]', 'not started since');
+	const { last } = (await (await page.request.get(`${urls[0]}/_playground/jobs`)).json()).jobs.find((job) => job.name === data.name);
+	const [ended, began] = [0, last.held_ms].map((ms) => new Date(Date.parse(last.ended_ts) - ms).toLocaleTimeString('en-GB', { timeZone }));
+	assert.deepEqual(await page.locator('#jobs tr[data-key^="zoned "] :is(.success, .detail)').allTextContents(), [ended, `not started since ${began}`]);
+	await page.close();
+}
+
+export default { jobs, unwatched, timeZone };

@@ -2,6 +2,7 @@
 import { onClick } from '../lib/action.js';
 import { get, poll, post } from '../lib/api.js';
 import { find, list, make, show, stamp } from '../lib/dom.js';
+import { clock } from '../lib/format.js';
 import { cluster, nodeOf, on } from '../lib/live.js';
 import { healthy, originOf } from '../lib/nodes.js';
 import { drawer } from '../lib/screen.js';
@@ -9,7 +10,7 @@ import { log } from './shell.js';
 
 /**
  * @typedef {{name: string, uid: ?number, state: string, trouble: boolean, runs: string, detail: string, last_success_ts: ?string,
- *   watch: ?{acked: ?object}}} BoardRow
+ *   last: ?{ended_ts: string, held_ms?: number}, watch: ?{acked: ?object}}} BoardRow
  */
 
 const JOB = { name: 'backup', seconds: 2, overdue: 25 };
@@ -86,13 +87,20 @@ function stateOf({ state, trouble, watch }) {
 	return watch?.acked ? ['acknowledged', 'warn'] : [word, state === 'ok' ? 'good' : ''];
 }
 
+/** Returns the job's details. `lokt jobs` gives the start of the last run by the node's clock, such as "Fri 17:00", and this
+ * gives it by the browser's, like all times on the page. @param {BoardRow} job */
+function detailOf({ detail, last }) {
+	if (!last) return detail;
+	return detail.replace(/(?<=^not started since )\w+ \d\d:\d\d/, clock(Date.parse(last.ended_ts) - (last.held_ms ?? 0)));
+}
+
 /** @param {HTMLElement} row @param {BoardRow} job */
 function showJob(row, job) {
 	show(row, '.name', job.name);
 	show(row, '.badge', ...stateOf(job));
 	show(row, '.runs', [...job.runs.slice(-SHOWN_RUNS)].map((run) => make('span', { 'data-tone': RUN_TONES[run] }, MARKS[run])));
-	show(row, '.success', job.last_success_ts ? new Date(job.last_success_ts).toLocaleTimeString('en-GB') : 'never');
-	show(row, '.detail', job.detail);
+	show(row, '.success', job.last_success_ts ? clock(job.last_success_ts) : 'never');
+	show(row, '.detail', detailOf(job));
 }
 
 const showJobs = drawer(panel, (/** @type {{jobs: BoardRow[], current: boolean}} */ { jobs: all, current }) => {
