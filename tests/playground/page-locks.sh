@@ -4,4 +4,4 @@
 
 # shellcheck disable=SC2119 # no flags
 playground_start
-browse main.js files locks kinds deadlock hiccup jobs unwatched timeZone || fail "a scene failed"
+browse main.js files locks kinds deadlock hiccup jobs frozenJob unwatched timeZone || fail "a scene failed"

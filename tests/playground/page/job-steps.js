@@ -1,5 +1,6 @@
 // The browser test of the Jobs panel on the playground's page.
 import assert from 'node:assert/strict';
+import { rm, writeFile } from 'node:fs/promises';
 import { agreed, browser, click, open, sees, shootWidths, urls } from './browser.js';
 
 const row = '#jobs tr[data-key^="backup "]';
@@ -42,6 +43,16 @@ async function jobs(page) {
 	await agreed(page);
 }
 
+/** A job on a frozen lock waits until the freeze ends. */
+async function frozenJob(page) {
+	const freeze = `${process.env.MOUNT}/freezes/backup`;
+	await writeFile(freeze, '10m\n');
+	await click(page, 'Let it succeed');
+	await sees(page, `${lines}:first-child .row`, /asked for a run that succeeds\.waiting$/);
+	await rm(freeze);
+	await sees(page, `${lines}:first-child .badge`, 'exit 0');
+}
+
 /** A lock that was taken as in the Locks panel is listed only on request. */
 async function unwatched(page) {
 	await page.request.post(`${urls[0]}/_playground/locks/take`, { data: { name: 'unwatched', seconds: 0.01 }, failOnStatusCode: true });
@@ -65,4 +76,4 @@ async function timeZone() {
 	await page.close();
 }
 
-export default { jobs, unwatched, timeZone };
+export default { jobs, frozenJob, unwatched, timeZone };

@@ -78,6 +78,8 @@ async function locks(page) {
 	await sees(page, '#shell li', 'Node 1 asked for the lock deploy');
 	await click(page, 'Take on node 2');
 	await sees(page, row('deploy'), 'Queue: 1. node 2');
+	await sees(page, '#shell li[data-node="1"] .badge', 'running');
+	await sees(page, '#shell li[data-node="2"] .badge', 'waiting');
 	const why = await lineOf(page, 'Explain', row('deploy'));
 	await sees(page, '#shell li', /deploy is held by node-1[^]*queue +1\. node-2[^]*What you can do/);
 	assert.match((await paste(why))[1], /deploy is held by node-1/);

@@ -258,7 +258,7 @@ async function advice(page) {
 /** The page asks only node 2 about the jobs of node 2, even if it leaves its own node while those requests wait. */
 async function otherNode(page) {
 	// The page still asks about the job of an earlier scene until that has ended.
-	await page.locator('#shell .badge', { hasText: 'running' }).first().waitFor({ state: 'detached' });
+	await page.locator('#shell .badge[data-tone="warn"]').first().waitFor({ state: 'detached' });
 	const asked = new Set();
 	let waiting = true;
 	await page.route('**/locks/jobs/*', (route) => {

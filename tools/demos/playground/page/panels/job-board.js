@@ -70,7 +70,7 @@ async function awaitRun(node) {
 async function crash() {
 	const [node] = healthyNodes().filter((id) => id !== cluster?.node_id);
 	if (healthyNodes().length < 3) throw new Error('No node was killed, because the cluster would lose its majority. Wait until all three nodes are healthy.');
-	await start(node, 'began a long run', { seconds: 20 });
+	await start(node, 'asked for a long run', { seconds: 20 });
 	await awaitRun(node);
 	return order('kill', node, { signal: 'KILL' });
 }
@@ -116,9 +116,9 @@ const refresh = poll(panel, 1000, async () => showJobs(await get('/_playground/j
 
 unwatched.onchange = refresh;
 onClick(find(panel, '.everywhere'), startEverywhere, board);
-onClick(find(panel, '.fail'), () => start(cluster?.node_id, 'began a run that fails', { exit: 3 }), board);
+onClick(find(panel, '.fail'), () => start(cluster?.node_id, 'asked for a run that fails', { exit: 3 }), board);
 onClick(find(panel, '.ack'), acknowledge, board);
-onClick(find(panel, '.succeed'), () => start(cluster?.node_id, 'began a run that succeeds'), board);
+onClick(find(panel, '.succeed'), () => start(cluster?.node_id, 'asked for a run that succeeds'), board);
 
 on('status', drawer(panel, ({ nodes }) => {
 	const down = nodes.find((node) => node.state !== 'running' && node.state !== 'starting');

@@ -7,7 +7,8 @@ import { find, make, show } from '../lib/dom.js';
 import { inView } from '../lib/screen.js';
 
 /**
- * @typedef {{notice: string, command: string, files?: string, job?: number, output?: string, exit?: ?number}} Job
+ * @typedef {{notice: string, command: string, files?: string, job?: number, output?: string, exit?: ?number, phase?: string}} Job
+ *   The page adds `phase`, which says what a job does that has not ended.
  * @typedef {Record<number, string>} Harmless The exit codes that are no failure, each with the word that is shown for it.
  */
 
@@ -56,9 +57,20 @@ function showResult(entry, job, harmless) {
 	const { output = '', exit = 0 } = job;
 	show(entry, 'samp', outputOf(job));
 	entry.classList.toggle('lost', output.includes('the hold is lost'));
-	if (exit === null) show(entry, '.badge', 'running', 'warn');
+	if (exit === null) show(entry, '.badge', job.phase ?? 'asked', 'warn');
 	else if (harmless[exit]) show(entry, '.badge', harmless[exit], '');
 	else show(entry, '.badge', `exit ${exit}`, exit ? 'bad' : 'good');
+}
+
+/** Asks a node how its job is doing. A job's id is its process id, so it waits if a lock's queue has that id.
+ * @param {Job} job @param {number|undefined} node @returns {Promise<Job>} */
+async function reread({ job: pid, phase }, node) {
+	const [job, status] = await Promise.all([request('GET', `/_playground/locks/jobs/${pid}`, { node }),
+		request('GET', '/_playground/locks', { node }).catch(() => null)]);
+	if (!status || status.stale) return { ...job, phase };
+	/** @type {import('./locks.js').Lock[]} */
+	const locks = status.locks;
+	return { ...job, phase: locks.some((lock) => lock.waiters.some((waiter) => waiter.pid === pid)) ? 'waiting' : 'running' };
 }
 
 /** Polls a job and shows its result in the terminal's `entry`, until the job ends or the entry is removed.
@@ -72,7 +84,7 @@ function follow(entry, job, node, harmless, onEnd) {
 	async function ask() {
 		if (!entry.isConnected) return;
 		try {
-			follow(entry, inView(entry) ? await request('GET', `/_playground/locks/jobs/${job.job}`, { node }) : job, node, harmless, onEnd);
+			follow(entry, inView(entry) ? await reread(job, node) : job, node, harmless, onEnd);
 		} catch (error) {
 			const gone = /** @type {any} */ (error).status === 404;
 			if (!gone && ++failures < SILENT_POLLS) {
