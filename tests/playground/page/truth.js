@@ -148,6 +148,24 @@ async function longMinority() {
 	assert.doesNotMatch(await page.textContent('#story'), /within \d{5}/);
 }
 
+/** The story tells the kill of a paused node, and a page that is opened later does not date it. */
+async function earlierFault() {
+	const page = await open(0);
+	try {
+		await click(page, 'Pause node 2');
+		await sees(page, '#story', /Node 2.* was paused/);
+		await click(page, 'Kill node 2');
+		await sees(page, '#story li', /Node 2.* was killed\.$/);
+		await page.reload();
+		await sees(page, '#story', 'Node 2 was already down');
+		assert.doesNotMatch(await page.textContent('#story'), /killed/);
+	} finally {
+		await api('POST', 'cluster/restart/2', {});
+		await agreed(page);
+	}
+	await sees(page, '#story', 'Node 2 is back');
+}
+
 /** The page of each node watches, because the feed returns to whichever node answers first. */
 async function downtime() {
 	const pages = [await open(0), await open(1), await open(2)];
@@ -184,7 +202,7 @@ async function downtime() {
 	assert.doesNotMatch(await pages[0].textContent('#audit'), /dropped|because the node left/);
 }
 
-const scenes = { repeatedDeny, coveredRule, removeOne, twoAdmins, stopBenchmark, longMinority, downtime };
+const scenes = { repeatedDeny, coveredRule, removeOne, twoAdmins, stopBenchmark, longMinority, earlierFault, downtime };
 await api('POST', 'security/login', { role: 'admin', password: readFileSync(STARTED, 'utf8').match(/ {2}admin +(\w+)/)[1] });
 for (const name of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(scenes)) {
 	try {

@@ -30,13 +30,23 @@ function tell(tone, text) {
 	story.children[KEPT]?.remove();
 }
 
+/** Begins the story with the faults that the page has not seen happen, and so cannot date. @param {Status} status */
+function tellEarlier(status) {
+	absent.clear();
+	for (const node of status.nodes.filter(({ state }) => state in FAULTS)) {
+		absent.set(node.id, node.seq);
+		tell('bad', `Node ${node.id} was already ${node.state === 'killed' ? 'down' : FAULTS[node.state]} when this page connected.`);
+	}
+}
+
 /** @param {Status} old @param {Status} status */
 function tellNodes(old, status) {
 	for (const node of status.nodes) {
 		const left = absent.get(node.id);
-		if (node.state in FAULTS && left === undefined) {
-			absent.set(node.id, old.nodes[node.id].seq);
-			tell('bad', `Node ${node.id}${old.leader === node.id ? ', the leader,' : ''} was ${FAULTS[node.state]}. Its locks, except for leases, are released within about 3 seconds.`);
+		if (node.state in FAULTS && node.state !== old.nodes[node.id].state) {
+			const locks = left === undefined ? ' Its locks, except for leases, are released within about 3 seconds.' : '';
+			absent.set(node.id, left ?? old.nodes[node.id].seq);
+			tell('bad', `Node ${node.id}${old.leader === node.id ? ', the leader,' : ''} was ${FAULTS[node.state]}.${locks}`);
 			markGraphs(`Node ${node.id} ${FAULTS[node.state]}`, 'bad');
 		} else if (left !== undefined && healthy(node) && status.agree) {
 			absent.delete(node.id);
@@ -71,8 +81,7 @@ function tellReturn(status) {
 	if (!status.quorum || !status.nodes.every((node) => healthy(node) || node.state in FAULTS)) return;
 	away = false;
 	term = 0;
-	absent.clear();
-	for (const node of status.nodes) if (!healthy(node)) absent.set(node.id, 0);
+	before = undefined;
 	tell('good', `The playground answers again, and node ${status.leader} is the leader.`);
 }
 
@@ -84,7 +93,8 @@ on('offline', () => {
 on('status', (status) => {
 	if (away) tellReturn(status);
 	if (away) return;
-	tellNodes(before ?? status, status);
+	if (before) tellNodes(before, status);
+	else tellEarlier(status);
 	tellSource(status);
 	tellLeader(status);
 	before = status;
