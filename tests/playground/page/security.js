@@ -33,6 +33,9 @@ async function viewer() {
 	await press('Kill node 1');
 	await sees(page, '#toast', 'not allowed to do this as viewer; log in as operator');
 	await sees(page, '.permissions', /Allowed.*Forbidden.*Forbidden/);
+	await exceeds(page, '#security .blocked', 0);
+	const [total, ...cards] = await page.$$eval('#security :is(.blocked, .refused)', (all) => all.map((each) => Number(each.textContent.replaceAll(/\D/g, ''))));
+	assert.equal(cards.reduce((sum, each) => sum + each), total, 'the cards add up to the blocked requests');
 }
 
 async function deny(network) {

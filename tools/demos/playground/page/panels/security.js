@@ -34,15 +34,21 @@ const permissions = Object.entries(ROLES).map(([role, may]) => {
 	login.onclick = () => askLogin(role);
 	return make('li', { class: 'row' }, make('span', { class: 'badge' }), make('span', {}, may), login);
 });
+const access = make('article', { id: 'guard-login' },
+	make('header', {}, make('h3', { class: 'standing' }), make('span', { class: 'refused badge' })),
+	make('ul', { class: 'permissions' }, ...permissions),
+	make('p', { class: 'hint' }, 'A request is refused if it lacks the login or the role that it needs. A page that waits for a login keeps asking, so it adds a few each second.'));
 const panel = make('section', { id: 'security' },
 	make('header', {}, make('h2', {}, 'Security'), toggle),
 	make('dl', { class: 'figures' }, figure('allowed', 'Requests allowed'), figure('blocked', 'Requests blocked'),
 		figure('addresses', 'Recently blocked IPs'), figure('open', 'Open connections')),
 	editor,
 	make('div', { class: 'guards' }, ...Object.values(guards)),
-	make('h3', { class: 'standing' }),
-	make('ul', { class: 'permissions' }, ...permissions));
+	access);
 find(document, 'main').append(panel);
+
+/** @param {HTMLElement} card @param {number} refused */
+const showRefused = (card, refused) => show(card, '.refused', `${number(refused)} refused`, refused ? 'warn' : '');
 
 function showPermissions() {
 	if (!session) return;
@@ -71,7 +77,8 @@ const refresh = poll(panel, () => (hung === undefined ? 1000 : 500), async () =>
 	show(panel, '.blocked', number(blocked));
 	show(panel, '.addresses', number(addresses.length));
 	find(panel, '.addresses').dataset.list = addresses.join(', ');
-	for (const [name, card] of Object.entries(guards)) show(card, '.refused', `${number(by[name])} refused`, by[name] ? 'warn' : '');
+	for (const [name, card] of Object.entries(guards)) showRefused(card, by[name]);
+	showRefused(access, by.login + by.role);
 	show(guards.rate, 'strong', `${number(settings.rate)} per second`);
 	show(guards.firewall, 'strong', count(settings.rules.length, 'rule'));
 	show(guards.connections, 'strong', count(settings.connections, 'connection'));
