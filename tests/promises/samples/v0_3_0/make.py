@@ -13,7 +13,7 @@ from ..harness import crash, etcd, load, read, running, same, sh, stop, summary,
 from ..mount import pick
 from ..outputs import Outputs, Part, record
 from .check import PARTS
-from .kept import MAX_JOBS, NOBODY, VISITORS, contents, fill, jobs
+from .kept import MAX_JOBS, NOBODY, PLACES, VISITORS, contents, fill, jobs
 
 # These run on the host b, or wait on the host c, when the cluster crashes.
 CLUSTER_JOBS = [
@@ -64,6 +64,9 @@ def make_cluster() -> None:
         stopped = stop("c")
         sh("lokt unlock unseen1")
         checkpoint_force()
+        if PLACES:  # frames begin after the first checkpoint, so make some parts and an entry
+            checkpoint_force()
+            sh("seq 5000 >b/files/numbers")
         fill(2)
         sh("lokt unlock unseen2; sleep 1")
         want = expected() | {"cluster": pick(load("m/status.json")["cluster"], "name id epoch")}
