@@ -16,6 +16,7 @@
 #include "scribe.h"
 #include "store.h"
 
+/* How much the log may grow before a snapshot replaces it. More is slower, because a checkpoint of loktfs stores the whole log again. */
 #define SLACK_BYTES ((size_t)4 << 20)
 #define COMPACTOR_MS 100
 #define GATHER_US 100 /* gather() waits at most this long for each expected line */
