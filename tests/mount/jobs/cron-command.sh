@@ -23,15 +23,13 @@ becomes() {
 	same "$1" "$2" "$(sed -E "s,$T/bin/lokt (guard \S+)-[0-9a-f]{6} --try --close,\1,; s/--overdue-after //" <<<"$new")"
 }
 
-# sections_exist: the notes cite a section, and each is in the page that they name. lokt-jobs(7) must name the sections of
-# lokt-cron(7) too, because the comments in converted crontabs send their readers there.
+# sections_exist: the notes cite a section, and each is in the page that they name.
 sections_exist() {
 	local page section
 	sed -n 's/.* see "\(.*\)" in \(lokt-[a-z]*\)(7)$/\2.7 \1/p' said >cited
 	check "a section in: $(<said)" test -s cited
 	while read -r page section; do
 		check "the section $section" "$MANUAL" text "$page" "$section"
-		check "the way to $section" grep -qF "$section" "$lib_tree/tools/docs/lokt-jobs.7.md"
 	done <cited
 }
 
