@@ -198,7 +198,7 @@ for site in single cluster; do
 		export LOKT_MOUNT=$M
 		[ "$event" != upgrade ] || LOKTFS=$OLD/loktfs
 		mkdir "$M" && lokt_start "$options"
-		[ $site.$event != cluster.upgrade ] || (at founder && lokt_stop) || exit
+		[ "$site.$event" != cluster.upgrade ] || (at founder && lokt_stop) || exit
 
 		steps begin just_before
 		$event
