@@ -109,6 +109,11 @@ async function clash(page) {
 	assert.deepEqual(await page.locator('.clash:visible q').allTextContents(), ['<i>theirs</i>', '{"by":"them"}']);
 	assert.equal(await page.getAttribute(':focus', 'name'), 'description');
 	await shoot(page, 'clash', false);
+	await visitor(page, 'PUT', `/${id}`, { status: 'Archived' });
+	await click(page, 'Save');
+	await click(page, 'Load the newer version');
+	await sees(page, '.history li', 'Archived');
+	assert.deepEqual(await page.locator('.clash:visible q').allTextContents(), ['<i>theirs</i>', '{"by":"them"}']);
 	await click(page, 'Save');
 	await closed(page);
 	await click(page, 'renamed by me');

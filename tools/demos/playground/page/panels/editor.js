@@ -32,7 +32,7 @@ function mark(field, error) {
 
 const checkName = () => mark(name, name.value.trim() ? '' : 'The name is empty. Type at least one character.');
 const typed = () => fields.map((field) => field.value);
-/** A number that overflows keeps its text, so that the node refuses it. JSON.stringify() would send null.
+/** Keeps the text of a number that overflows, so that the node refuses it. JSON.stringify() would send null.
  * @param {string} _key @param {unknown} value @param {any} [context] */
 const keepOverflow = (_key, value, context) => (value === Infinity || value === -Infinity ? JSON.rawJSON(context.source) : value);
 const readMetadata = () => JSON.parse(metadata.value.trim() || '{}', keepOverflow);
@@ -151,8 +151,9 @@ function reload() {
 	return get(`/api/items/${asker.id}`).then((item) => {
 		if (asker !== opening) return;
 		const older = [...original];
+		const marked = fields.map((field) => find(dialog, `#${field.name}-clash`).textContent);
 		fill(item);
-		const clashes = fields.filter((field, index) => original[index] !== older[index] && original[index] !== field.value);
+		const clashes = fields.filter((field, index) => (marked[index] || original[index] !== older[index]) && original[index] !== field.value);
 		for (const field of clashes) {
 			show(dialog, `#${field.name}-clash`, ['Someone else changed this too. Saving replaces their value: ', make('q', {}, original[fields.indexOf(field)])]);
 		}

@@ -8,7 +8,7 @@ import { inView } from '../lib/screen.js';
 
 /**
  * @typedef {{notice: string, command: string, files?: string, job?: number, output?: string, exit?: ?number, phase?: string}} Job
- *   The page adds `phase`, which says what a job does that has not ended.
+ *   The page adds `phase`, which says whether an unfinished job waits or runs.
  * @typedef {Record<number, string>} Harmless The exit codes that are no failure, each with the word that is shown for it.
  */
 
