@@ -123,8 +123,8 @@ static enum fetch_state keys_take(struct cluster *cluster, const struct etcd_rep
 	return reads_begin(cluster);
 }
 
-/* Appends a part to the checkpoint that is being assembled. A part that is shorter than it should be is a frame. After the last
- * part, verifies the checkpoint's size and hash, and moves on to its base. */
+/* Appends a part to the checkpoint that is being assembled. If the part is shorter than the checkpoint says, it is
+ * compressed, and is expanded first. After the last part, verifies the checkpoint's size and hash, and moves on to its base. */
 static enum fetch_state part_take(
 	struct fetch *fetch, const struct part_read *read, struct text *room)
 {

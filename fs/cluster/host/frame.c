@@ -8,7 +8,7 @@
 #include "fs/cluster/host/host.h"
 
 static constexpr int LEVEL = 1;
-/* A frame must be smaller than its value by this fraction. */
+/* Compress a value only if that saves at least 1 / SAVED_PART of its size. */
 static constexpr size_t SAVED_PART = 8;
 
 void frames_allow(struct cluster *cluster, bool allowed)
@@ -38,7 +38,7 @@ bool frame_expand(struct bytes *value, struct text *room)
 {
 	const unsigned long long size = ZSTD_getFrameContentSize(value->data, value->len);
 
-	/* The codes for "no frame" and "no size" are above the limit too. */
+	/* zstd returns huge numbers if the value is no frame or declares no size, so the limit refuses those too. */
 	if (size == 0 || size > FRAME_PLAIN_MAX || !text_reserve(room, size))
 		return false;
 	const size_t len = ZSTD_decompress(room->data, size, value->data, value->len);

@@ -11,7 +11,8 @@ static const char empty[] =
 	"\"kept\":[],\"denials\":[],\"users\":[],\"writes\":[]}"
 	"\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0";
 
-/* Its key sorts after the parts of all real checkpoints, so that no host deletes it with old ones. */
+/* The notice's batch count, which is part of its key in etcd. Hosts delete old checkpoints by a range of keys, and a count
+ * this high is never in that range. */
 static constexpr uint64_t COUNT = 1ULL << 62;
 
 struct checkpoint_ref notice_ref(void)

@@ -6,7 +6,8 @@
 
 #include "plan.h"
 
-/* The text is far longer than a commit. Its length is a prime, so the pieces of the next round begin elsewhere. */
+/* The length of the text from which payloads are cut. It is far larger than one commit, so zstd never sees the same payload
+ * twice in one. It is a prime, so that after wrapping around, the payloads start at other offsets than before. */
 static constexpr size_t TEXT_LEN = 2'097'143;
 static constexpr long WORD_BITS = 14;
 static constexpr size_t WORD_ROOM = 16;
@@ -29,7 +30,7 @@ static void text_write(void)
 
 	for (long rank = 0; rank < 1 << WORD_BITS; rank++)
 		word_invent(words[rank], rank);
-	/* Each doubling of the rank is about equally likely, as in Zipf's law. */
+	/* Pick common words far more often than rare ones, as English does (Zipf's law). */
 	for (char *at = text; at < text + TEXT_LEN + PAYLOAD_MAX;)
 		at = stpcpy(at, words[random() % (8 << random() % (WORD_BITS - 2))]);
 }

@@ -18,7 +18,8 @@
 #include "playground/nodes/view.h"
 #include "playground/web/thread.h"
 
-/* The longest wait for the lines of more nodes. With 5 ms, slow CPUs took a tenth fewer large writes, in commits that were half full. */
+/* How long the scribe waits at most for the other nodes' changes, so that they share one commit. If it is much shorter, a
+ * slow machine sends half-full commits, and takes a tenth fewer large writes. */
 #define ROUND_US 20000
 #define SHUN_US 2000000 /* after a failure, this node asks no scribe for this long */
 

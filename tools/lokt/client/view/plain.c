@@ -19,7 +19,8 @@ static bool is_plain(const char *line, size_t len)
 	return !odd && !memchr(line, '\\', len);
 }
 
-/* Reads the value of a member whose key is read. `room` is where its strings go. Returns the room that is left after them. */
+/* Reads a member's value into `member`. The member's key is already at `room`, and a string value is stored after it.
+ * Returns the first free byte after them. */
 static char *member_read(struct scan *scan, cJSON *member, char *room, const char *end)
 {
 	*member = (cJSON){.type = cJSON_String, .string = room};
@@ -36,7 +37,7 @@ static char *member_read(struct scan *scan, cJSON *member, char *room, const cha
 	return room;
 }
 
-/* The strings always fit into plain::text, because each loses two quotes and gains one NUL. */
+/* plain::text cannot overflow: the line fits into it, and each copied string drops two quotes and adds only a NUL. */
 bool plain_parse(struct plain *plain, const char *line, size_t len)
 {
 	struct scan scan = {.at = line, .end = line + len};
