@@ -72,7 +72,8 @@ async function timeZone() {
 	await sees(page, '#jobs tr[data-key^="zoned "]', 'not started since');
 	const { last } = (await (await page.request.get(`${urls[0]}/_playground/jobs`)).json()).jobs.find((job) => job.name === data.name);
 	const [ended, began] = [0, last.held_ms].map((ms) => new Date(Date.parse(last.ended_ts) - ms).toLocaleTimeString('en-GB', { timeZone }));
-	assert.deepEqual(await page.locator('#jobs tr[data-key^="zoned "] :is(.success, .detail)').allTextContents(), [ended, `not started since ${began}`]);
+	const day = new Date(Date.parse(last.ended_ts) - last.held_ms).toLocaleDateString('en-GB', { timeZone, weekday: 'short' });
+	assert.deepEqual(await page.locator('#jobs tr[data-key^="zoned "] :is(.success, .detail)').allTextContents(), [ended, `not started since ${day} ${began}`]);
 	await page.close();
 }
 

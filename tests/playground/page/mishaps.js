@@ -121,7 +121,7 @@ async function clash(page) {
 	await click(page, 'Cancel', '#editor');
 }
 
-/** What was typed for an item that someone has deleted can be saved as a new item. */
+/** What was typed for an item that someone has deleted can be saved as a new item. Deleting it again just closes the dialog. */
 async function deletedMeanwhile(page) {
 	const { id } = await visitor(page, 'POST', '', { name: 'doomed', status: 'Active' });
 	await click(page, 'doomed');
@@ -134,6 +134,12 @@ async function deletedMeanwhile(page) {
 	await closed(page);
 	const { items } = await visitor(page, 'GET', '?name=doomed');
 	assert.deepEqual(items.map((item) => [item.id === id, item.description, item.status]), [[false, 'rescued', 'Active']]);
+
+	await click(page, 'doomed');
+	await page.request.delete(`${urls[0]}/api/items/${items[0].id}`, { failOnStatusCode: true });
+	await click(page, 'Delete', '#editor');
+	await click(page, 'Delete permanently');
+	await closed(page);
 }
 
 /** The reply to a slow save takes away nothing that was typed after it, in another dialog or in the same. */

@@ -63,6 +63,11 @@ function refuse(asker, error) {
 	find(dialog, '.reload').hidden = error.status !== 412;
 }
 
+/** Deletes the open item. It is no failure if somebody else has done that already. */
+const remove = () => request('DELETE', `/api/items/${opening.id}`, { version: current?.version }).catch((error) => {
+	if (error.status !== 404) throw error;
+});
+
 /** Fills a list from the item's `part` of the API. @param {Item} item @param {string} part @param {string} selector @param {(answer: any) => Node[]} render */
 async function showPart(item, part, selector, render) {
 	show(dialog, selector, 'Loading…');
@@ -182,7 +187,7 @@ find(dialog, 'form').onsubmit = (event) => {
 find(dialog, '.cancel').onclick = () => dialog.close();
 onClick(find(dialog, '.reload'), reload);
 onClick(find(dialog, '.delete'), async () => {
-	if (deleting) return finish(request('DELETE', `/api/items/${opening.id}`, { version: current?.version }), `Deleted ${current?.name}`, true);
+	if (deleting) return finish(remove(), `Deleted ${current?.name}`, true);
 	deleting = true;
 	show(dialog, '.delete', 'Delete permanently');
 });

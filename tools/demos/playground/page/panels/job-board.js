@@ -91,7 +91,9 @@ function stateOf({ state, trouble, watch }) {
  * gives it by the browser's, like all times on the page. @param {BoardRow} job */
 function detailOf({ detail, last }) {
 	if (!last) return detail;
-	return detail.replace(/(?<=not started since )\w+ \d\d:\d\d/, clock(Date.parse(last.ended_ts) - (last.held_ms ?? 0)));
+	const began = Date.parse(last.ended_ts) - (last.held_ms ?? 0);
+	const day = new Date(began).toLocaleDateString('en-GB', { weekday: 'short' });
+	return detail.replace(/(?<=not started since )\w+ \d\d:\d\d/, `${day} ${clock(began)}`);
 }
 
 /** @param {HTMLElement} row @param {BoardRow} job */

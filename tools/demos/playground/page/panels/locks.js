@@ -12,7 +12,7 @@ import { log, mountOf } from './shell.js';
 
 /**
  * @typedef {{name: string, remaining_ms: number, reason?: string}} Freeze
- * @typedef {{host: string, token: number, age_ms: number, kind: string, mode: string, remaining_ms: ?number, slots?: number, names?: string[]}} Holder
+ * @typedef {{host: string, pid: number, token: number, age_ms: number, kind: string, mode: string, remaining_ms: ?number, slots?: number, names?: string[]}} Holder
  * @typedef {{name: string, holders: Holder[], waiters: {host: string, pid: number}[], freeze: ?Freeze, cooldown?: ?{remaining_ms: number}}} Lock
  */
 

@@ -62,7 +62,7 @@ function showResult(entry, job, harmless) {
 	else show(entry, '.badge', `exit ${exit}`, exit ? 'bad' : 'good');
 }
 
-/** Asks a node how its job is doing. A job's id is its process id, so it waits if a lock's queue has that id.
+/** Asks a node how its job is doing. A job's id is its process id, so the locks' holders and waiters tell whether it runs or waits.
  * @param {Job} job @param {number|undefined} node @returns {Promise<Job>} */
 async function reread({ job: pid, phase }, node) {
 	const [job, status] = await Promise.all([request('GET', `/_playground/locks/jobs/${pid}`, { node }),
@@ -70,7 +70,9 @@ async function reread({ job: pid, phase }, node) {
 	if (!status || status.stale) return { ...job, phase };
 	/** @type {import('./locks.js').Lock[]} */
 	const locks = status.locks;
-	return { ...job, phase: locks.some((lock) => lock.waiters.some((waiter) => waiter.pid === pid)) ? 'waiting' : 'running' };
+	const isAmong = (/** @type {'holders'|'waiters'} */ part) => locks.some((lock) => lock[part].some((each) => each.pid === pid));
+	if (isAmong('holders')) return { ...job, phase: 'running' };
+	return { ...job, phase: isAmong('waiters') ? 'waiting' : phase };
 }
 
 /** Polls a job and shows its result in the terminal's `entry`, until the job ends or the entry is removed.
