@@ -49,7 +49,7 @@ def write(*arguments):
 
 
 def check(*command):
-    commands = dict.fromkeys(FAULTS, command) | dict.fromkeys(NAMED_FAULTS, (*command, "--named"))
+    commands = dict.fromkeys(FAULTS, command) | dict.fromkeys(NAMED_FAULTS, (*command, "--named", "--seeds", "1-720"))
     commands |= dict.fromkeys(FAIR_FAULTS, (*command, "--fair", "--seeds", "1-3600"))
     return planting.check(commands, "FAILED: ")
 
