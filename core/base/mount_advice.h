@@ -42,6 +42,9 @@
  * journal by these words. */
 #define WAS_SERVED " was served "
 
+/* Begins a refusal that has those words too, and so tells it from the warnings. */
+#define CANNOT_MOUNT "cannot mount "
+
 /* Is part of such a warning if the mount has another state directory than before. */
 #define NOW_USES "; the mount now uses "
 

@@ -90,7 +90,8 @@ void choice_message_abandoned(
 		snprintf(command, sizeof(command), "loktfs -o state=%s %s", state, mountpoint);
 	if (refused)
 		message(LOG_ERR,
-			"cannot mount at %s without state=: it was served from %s, %s; "
+			CANNOT_MOUNT
+			"at %s without state=: it was served from %s, %s; "
 			"mount it with %s, or give -o state=%s to start without those locks",
 			mountpoint, state, finding, command, ours);
 	else
@@ -144,7 +145,8 @@ void choice_message_unit_lacks_state(
 	word_quote(words[0], options->mountpoint);
 	word_quote(words[1], found->state.path);
 	message(LOG_ERR,
-		"cannot mount at %s: its systemd unit has no state= of its own, but it was served from %s, %s; "
+		CANNOT_MOUNT
+		"at %s: its systemd unit has no state= of its own, but it was served from %s, %s; "
 		"to start without those locks, give it state=%s; "
 		"to keep them, put the earlier state= into the unit's OPTIONS if you have edited it, "
 		"and otherwise run:\tlokt mount %s -o state=%s",

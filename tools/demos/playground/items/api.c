@@ -16,8 +16,8 @@
 #include "scribe.h"
 #include "store.h"
 
-/* How many bytes the database log may grow before it is replaced by a snapshot. A larger value makes writes slower, because
- * the log is a file in the mount, and each checkpoint of the cluster copies its new contents to etcd again. */
+/* How many bytes the database log may grow before it is replaced by a snapshot. A larger value makes writes slower. The
+ * log is a file in the mount, and the longer it lives, the more of it the cluster's checkpoints copy to etcd. */
 #define SLACK_BYTES ((size_t)4 << 20)
 #define COMPACTOR_MS 100
 #define GATHER_US 100 /* gather() waits at most this long for each expected line */

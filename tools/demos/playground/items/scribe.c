@@ -19,7 +19,7 @@
 #include "playground/web/thread.h"
 
 /* How long the scribe waits at most for the other nodes' changes, so that they share one commit. If it is much shorter, a
- * slow machine sends half-full commits, and takes a tenth fewer large writes. */
+ * slow machine sends half-full commits, and handles about a tenth fewer large writes a second. */
 #define ROUND_US 20000
 #define SHUN_US 2000000 /* after a failure, this node asks no scribe for this long */
 

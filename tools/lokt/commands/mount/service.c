@@ -367,7 +367,7 @@ static void journal_repeat(const struct unit_attempt *attempt, struct timespec s
 	output_flush();
 	/* The journal has no marks, so wrapping its lines could break a command. */
 	for (char *line; (line = strsep(&rest, "\n"));) {
-		const bool is_warning = strstr(line, WAS_SERVED) && !strstr(line, "cannot mount");
+		const bool is_warning = strstr(line, WAS_SERVED) && !strstr(line, CANNOT_MOUNT);
 
 		text_clean(line);
 		if (is_warning && started && !(attempt->chosen && strstr(line, NOW_USES)))
