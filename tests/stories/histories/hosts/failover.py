@@ -16,12 +16,14 @@ from servers import PATIENCE, until
 from .etcd import MEMBERS
 from .lab import Host, Lab
 
+LONGEST = 2 * PATIENCE  # seconds to wait for a lock; a dead host keeps it for a minute by default
+
 pool = concurrent.futures.ThreadPoolExecutor(8)
 
 
 def acquire(host: Host, name: str) -> float:
     """Takes and releases a lock. Returns when it was granted."""
-    with open(f"{host.path}/locks/{name}@timeout={PATIENCE}s", "rb", buffering=0):
+    with open(f"{host.path}/locks/{name}@timeout={LONGEST}s", "rb", buffering=0):
         return time.monotonic()
 
 
@@ -51,7 +53,7 @@ def cut_host(lab: Lab, holder: Host, waiter: Host) -> float:
     with contended(holder, waiter) as (hold, granted), lab.network.cut([holder.name], MEMBERS):
         errors = select.poll()
         errors.register(hold, select.POLLERR)
-        told = time.monotonic() if errors.poll(PATIENCE * 1000) else float("inf")
+        told = time.monotonic() if errors.poll(LONGEST * 1000) else float("inf")
         lead = granted.result() - told
         if lead <= 0:
             raise RuntimeError("another host granted the lock before its holder got POLLERR")
