@@ -42,7 +42,8 @@
  * journal by these words. */
 #define WAS_SERVED " was served "
 
-/* Begins a refusal that has those words too, and so tells it from the warnings. */
+/* Begins the daemon's refusals to mount. Some of them contain WAS_SERVED too, so `lokt mount` looks for these words to
+ * avoid taking a refusal for a warning. */
 #define CANNOT_MOUNT "cannot mount "
 
 /* Is part of such a warning if the mount has another state directory than before. */
