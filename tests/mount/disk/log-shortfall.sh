@@ -20,6 +20,10 @@ line_of() {
 zero() {
 	dd if=/dev/zero of="$file" bs=1 seek="$1" count="${2:-$(($(stat -c %s "$file") - $1))}" conv=notrunc status=none
 }
+# halt: stops the server. A running one notices a cut file whenever anything is mounted, and then writes its state anew.
+halt() {
+	kill -STOP "$D" && wait_until 5 lib_halted "$D" || fail "cannot stop the server"
+}
 token() {
 	jq .token <>"$L/token"
 }
@@ -151,12 +155,16 @@ for damage in 'flip "$file" $((between + 30))' 'flip "$file" 30' 'truncate -s "$
 	: >"$M/leases/late@ttl=1h"
 	echo kept >"$M/files/late" && sync "$M/files/late"
 	between=$(line_of late)
+	halt
 	eval "$damage"
 	before=$(cksum <"$file")
 	"$LOKTFS" --upgrade "$M" >"$T/said" 2>&1 && fail "$damage: the upgrade succeeds"
 	told "is damaged or cut off"
 	told "lokt export"
-	check "$damage: the old server has the lease" state_is late held
+	if [[ $damage != truncate* ]]; then # a server that goes on after a cut has its own case below
+		kill -CONT "$D"
+		check "$damage: the old server has the lease" state_is late held
+	fi
 	for _ in 1 2; do
 		lokt_die
 		"$LOKT" --mount "$M" lock late 1h --owner bob >"$T/said" 2>&1 && fail "$damage: the lease is granted twice"
@@ -199,11 +207,33 @@ fresh
 lokt_start
 file=$(lib_stored | tail -n 1)
 exec 8>"$L/running"
+halt
 truncate -s "$(line_of running)" "$file"
 refute "an upgrade drops a hold" "$LOKTFS" --upgrade "$M" 2>/dev/null
 lokt_die
 exec 8>&-
 check "a lock after the loss of unsynced lines" "$LOKT" --mount "$M" guard other -- true
+
+# A server that goes on after a cut still has everything. Once it has begun a new file, an upgrade loses nothing.
+renewed() {
+	"$LOKT" --mount "$M" guard other -- true 2>/dev/null && [ "$(lib_stored | tail -n 1)" != "$file" ]
+}
+fresh
+lokt_start
+file=$(lib_stored | tail -n 1)
+exec 8>"$L/running"
+: >"$M/leases/late@ttl=1h"
+halt
+truncate -s "$(line_of running)" "$file"
+refute "an upgrade drops a lease" "$LOKTFS" --upgrade "$M" 2>/dev/null
+kill -CONT "$D"
+check "the old server has the lease after a cut" state_is late held
+wait_until 10 renewed || fail "no new file after a cut"
+check "an upgrade from the new file" "$LOKTFS" --upgrade "$M"
+lokt_started
+check "the hold after the upgrade" state_is running held
+check "the lease after the upgrade" state_is late held
+exec 8>&-
 
 # ---- An emptied directory starts anew ----
 fresh
