@@ -16,7 +16,7 @@ endforeach
 
 # Its functions have the parameters of those that they replace.
 guard_world = static_library('guard-world', 'judge.c', 'main.c', 'others.c', 'plan.c', 'service.c', 'system.c', 'task.c', 'workers.c',
-  '../../../tools/lokt/client/view/view.c',
+  '../../../tools/lokt/client/view/document.c', '../../../tools/lokt/client/view/view.c',
   c_args: '-Wno-unused-parameter', dependencies: base, override_options: 'b_lto=false')
 guard_sims = {}
 foreach name, sources : {'lokt-guard-sim': guard_sources, 'lokt-guard-planted': guard_planted}
