@@ -230,16 +230,6 @@ static size_t hold_place(
 	return whole && reader != file->tid ? 0 : file->expected;
 }
 
-/* The process that sends a read, or 0. */
-static int32_t reader_of(fuse_req_t req)
-{
-	struct process *process = process_get(fuse_req_ctx(req)->pid);
-	const int32_t pid = process ? process_id(process).pid : 0;
-
-	process_put(process);
-	return pid;
-}
-
 /* Notes that so much is read, in an order that leaves no lie behind. */
 static void hold_place_set(const struct daemon *daemon, const struct hold *hold, size_t from,
 	size_t part, int32_t reader)
@@ -298,7 +288,7 @@ static void hold_read(struct daemon *daemon, struct handle *handle, fuse_req_t r
 {
 	struct hold *hold = container_of(handle, struct hold, handle);
 	struct hold_more *more = hold_more(hold);
-	const int32_t reader = reader_of(req);
+	const int32_t reader = request_pid(req);
 	size_t at = hold_place(daemon, hold, offset, reader);
 
 	(void)flags;
