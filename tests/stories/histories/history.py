@@ -134,7 +134,10 @@ class Open:
     def surely_until(self):
         """Until when it was surely held."""
         proven = [call.begun for call in self.renewals if call.result == "OK"]
-        proven += [call.begun for call in self.looks if call.state == "held"]
+        if not self.lease:  # the file of a lease shows it as it was at the open
+            proven += [call.begun for call in self.looks if call.state == "held"]
+        elif self.unleased and self.unleased.result == "OK":
+            proven.append(self.unleased.begun)
         return min(self.gripped_until(), max([self.expiry(), *proven]))
 
 

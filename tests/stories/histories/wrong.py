@@ -21,6 +21,20 @@ RIGHT = {
         3 12 given 12:1 {"b":["b","c"]}
         4 11 close 11:1
         5 12 close 12:1""",
+    "a lease that expires between its open and its read": """
+        1 11 open 11:1 b@ttl=100ms lease
+        2 12 open 12:1 b@
+        500 12 opened 12:1 OK
+        501 11 opened 11:1 OK
+        502 11 read 11:1
+        502 12 read 12:1
+        503 11 given 11:1 {"b":["a"]}
+        503 11 seen 11:1 OK 1 held
+        503 12 given 12:1 {"b":["a"]}
+        503 12 seen 12:1 OK 2 held
+        504 12 close 12:1
+        505 11 close 11:1
+        506 11 unleased 11:1 ENOENT""",
     "one after the other": """
         1 11 hold 11:1 x@ttl=100ms 1
         5 12 open 12:1 x@
@@ -135,6 +149,15 @@ WRONG = {
         50 12 hold 12:1 b@ 2
         50 12 given 12:1 {"b":["a"]}
         51 12 close 12:1"""),
+    "the slot of a lease that outlasts its TTL until its release": ("two holds have the thing b.a", """
+        1 11 open 11:1 b@ttl=100ms lease
+        2 11 opened 11:1 OK
+        2 11 given 11:1 {"b":["a"]}
+        500 12 hold 12:1 b@ 2
+        500 12 given 12:1 {"b":["a"]}
+        501 12 close 12:1
+        505 11 close 11:1
+        506 11 unleased 11:1 OK"""),
     "one slot for two": ("a hold got other slots", """
         1 11 hold 11:1 b@take=2 1
         1 11 given 11:1 {"b":["a"]}"""),
