@@ -134,7 +134,7 @@ class Open:
     def surely_until(self):
         """Until when it was surely held."""
         proven = [call.begun for call in self.renewals if call.result == "OK"]
-        if not self.lease:  # the file of a lease shows it as it was at the open
+        if not self.lease:  # the file of a lease may still show it as it was at the open
             proven += [call.begun for call in self.looks if call.state == "held"]
         elif self.unleased and self.unleased.result == "OK":
             proven.append(self.unleased.begun)
