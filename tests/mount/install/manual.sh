@@ -23,6 +23,11 @@ printf '# a\n\nThe [rule](../../examples/c.md#who-may) and [examples/c.md](../..
 same "links name an example's page" "The rule (see examples/c.md, Who may?) and examples/c.md." \
 	"$("$lib_tree/tools/docs/to-man" a.1 tools/docs/a.1.md | mandoc -T ascii -O width=500 | grep rule | xargs)"
 
+# Tests quote the manual for each case that they leave out on a cluster. Only `tools/test --all` runs them there, so check here too.
+mapfile -t quotes < <(grep -rhoIP '(?:unless|skip_on)_cluster[ (]([\x22\x27])\K\w.*?(?=\1)' "$lib_tree/tests" | sort -u)
+[ ${#quotes[@]} -gt 0 ] || fail "found no test that quotes the manual"
+for quote in "${quotes[@]}"; do LOKT_BACKEND=cluster unless_cluster "$quote" >/dev/null; done
+
 # named PAGE WORD…: the page has each of these words.
 named() {
 	local page=$1 word

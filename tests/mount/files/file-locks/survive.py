@@ -158,7 +158,7 @@ def orphans(path, end):
 
 @story()
 def reboot(path):
-    if not PRIVATE or not unless_cluster("A hold is also lost when its host is cut off, or its daemon exits"):
+    if not PRIVATE or not unless_cluster("There are no orphans if both of the daemon's processes were killed"):
         return
     old = [Process(name, "flock(EX)") for name in (path, "files/kept", "files/fenced")]
     force("files/fenced")
