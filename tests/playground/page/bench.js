@@ -15,7 +15,7 @@ const samples = async () => (await (await fetch(`${urls[1]}/_playground/benchmar
 const page = await open(0);
 const plan = { concurrency: 9, duration_secs: 300, payload_size: 1024, rate: 200 };
 try {
-	await sees(page, '#benchmark .intro', 'With the default settings, expect about 14,000 writes');
+	await sees(page, '#benchmark .intro', 'With the default settings, expect about 9,000 writes');
 	const defaults = await Promise.all(['type', 'concurrency', 'payload_size'].map((name) => page.inputValue(`#benchmark [name="${name}"]`)));
 	assert.deepEqual(defaults, ['write', '100', '64'], 'the quoted rate was measured with these settings');
 	await page.selectOption('#benchmark select', 'Mixed');
