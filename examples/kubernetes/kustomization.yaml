@@ -7,8 +7,8 @@ resources: [node.yaml, metrics.yaml, claim.yaml, cronjob.yaml, deployment.yaml]
 
 # tools/package --image makes the image. Give its name in your registry as newName.
 images:
-- {name: loktfs, newName: localhost/lokt, newTag: 0.16.0} # for the nodes; a change interrupts no job
-- {name: lokt, newName: localhost/lokt, newTag: 0.16.0} # for the workloads; a change replaces their pods
+- {name: loktfs, newName: localhost/lokt, newTag: 0.17.0} # for the nodes; a change interrupts no job
+- {name: lokt, newName: localhost/lokt, newTag: 0.17.0} # for the workloads; a change replaces their pods
 
 generatorOptions:
   disableNameSuffixHash: true # a running daemon keeps the name that it was started with
