@@ -21,7 +21,7 @@ static void foreign_check(struct bytes value)
 /* Also damages the frame in one place, which the input chooses. Mutations alone rarely get past zstd's header. */
 static void own_check(struct bytes value)
 {
-	static struct cluster cluster = {.has_notice = true, .config.frame_least = 8};
+	static struct cluster cluster = {.config.frame_least = 8};
 	struct text packed = {}, room = {};
 
 	if (!cluster.machine)

@@ -11,18 +11,12 @@ static constexpr int LEVEL = 1;
 /* Compress a value only if that saves at least 1 / SAVED_PART of its size. */
 static constexpr size_t SAVED_PART = 8;
 
-void frames_allow(struct cluster *cluster, bool allowed)
-{
-	cluster->has_notice = allowed;
-}
-
 struct bytes frame_make(const struct cluster *cluster, struct bytes value, struct text *room)
 {
 	const size_t most = value.len - value.len / SAVED_PART;
 
-	if (!cluster->has_notice || !rules_of(cluster->machine)->frames ||
-		value.len < cluster->config.frame_least || value.len > FRAME_PLAIN_MAX ||
-		!text_reserve(room, most))
+	if (!rules_of(cluster->machine)->frames || value.len < cluster->config.frame_least ||
+		value.len > FRAME_PLAIN_MAX || !text_reserve(room, most))
 		return value;
 	const size_t len = ZSTD_compress(room->data, most, value.data, value.len, LEVEL);
 

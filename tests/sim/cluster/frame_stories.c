@@ -46,7 +46,7 @@ static void large_values_are_compressed(void)
 	const struct bytes easy = {zeros, SIZE};
 	const uint64_t file = file_create();
 
-	expect(!notice_is_stored() && stored_for(file, easy) > SIZE);
+	expect(!notice_is_stored() && stored_for(file, easy) < SIZE / 10);
 	checkpoints_pass(2);
 	expect(notice_is_stored() && stored_for(file, easy) < SIZE / 10);
 	expect(stored_for(file, noise(SIZE)) > SIZE);
@@ -54,7 +54,7 @@ static void large_values_are_compressed(void)
 	checkpoints_pass(2);
 	a_frame_is_backfilled(file, (struct bytes){zeros, 3000});
 
-	/* A new server loads the frames, and learns that it may write some. */
+	/* A new server loads the frames. */
 	host_strike(&hosts[0], BLOW_SERVER, 0);
 	pass(SECOND);
 	expect(notice_is_stored() && stored_for(file, easy) < SIZE / 10);
