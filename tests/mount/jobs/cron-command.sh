@@ -276,19 +276,7 @@ eval "code 1 guard x --mount '$M' ${advice/THE WHOLE LINE/cd . \&\& false | gzip
 code 126 guard x --mount "$M" -- . ./env
 told "-c 'THE WHOLE LINE'; "
 
-# A deploy that converts again after each rewrite keeps its locks.
+# A tool's line stays unchanged even if its job is watched.
 convert '@daily true deployed'
-deployed=$new
-check "the deployed job" env LOKT_MOUNT="$M" sh -c "${deployed#@daily }"
-convert '# Begin Whenever generated tasks for: shop' '@daily added' '@daily true deployed'
-same "a line of whenever whose job is watched" "$deployed" "$new"
-same "the jobs in that block" 2 "$(names)"
-told "convert again each time"
-convert '# Begin Whenever generated tasks for: shop' '@daily cd /srv/releases/2 && true deployed'
-same "the jobs in that block, after its command has changed" 1 "$(names)"
-convert '# Begin Whenever generated tasks for: shop' '@daily added' '@daily true deployed --elsewhere'
-told "line 6 resembles the watched job $(grep -oP ' guard \K\S+' <<<"$deployed"), which may be another job of the same program"
-stays Ansible '#Ansible: a' '@daily true deployed'
-stays Chef '# Begin Whenever generated tasks for: shop' '@daily true deployed' '# Chef Name: b' '@daily added'
-printf '%s\n' "LOKT_MOUNT=$M" '# Chef Name: a' "$deployed" '# Chef Name: b' '@daily added' | lokt cron >new 2>said
-same "the jobs of Chef, if one was converted earlier" 2 "$(grep -c ' guard ' new)"
+check "the deployed job" env LOKT_MOUNT="$M" sh -c "${new#@daily }"
+stays whenever '# Begin Whenever generated tasks for: shop' '@daily true deployed'

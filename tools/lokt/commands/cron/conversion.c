@@ -14,7 +14,6 @@
 #include "core/base/duration.h"
 #include "core/base/spec.h"
 #include "cron_account.h"
-#include "cron_managers.h"
 #include "cron_paths.h"
 #include "cron_schedule.h"
 #include "crontab.h"
@@ -197,12 +196,6 @@ static int chosen_compare(const void *a, const void *b)
 	return job_compare((*x)->line, (*y)->line);
 }
 
-/* Returns a job's name without the digits that job_name_make() appends. */
-static const char *stem_of(const char *name)
-{
-	return expression_replace("-[0-9a-f]{6}$", name, "-");
-}
-
 /* Returns the job records of the line's mount, which the caller frees. Returns NULL if they cannot be read. */
 static struct records *line_records_read(const struct cron_line *line)
 {
@@ -211,68 +204,6 @@ static struct records *line_records_read(const struct cron_line *line)
 	if (mount_look(&mount, cron_mount_named(&line->variables)) != 0)
 		return NULL;
 	return records_read(&mount, NULL);
-}
-
-/* Returns the name of a job that the line's mount watches and that has the same program, or NULL. The digits of the name cannot
- * be compared, because they change with the command, and a command often contains the directory of the latest release. */
-static const char *similar_watch_find(const struct cron_line *line)
-{
-	struct guarded_command guarded = {0};
-	const char *watched = NULL;
-
-	if (strlen(line->command) > CRON_COMMAND_MAX)
-		return NULL;
-	if (!guarded_command_parse(&guarded, line->command))
-		guarded.name = job_name_make(line->command, 0, 0);
-	const char *stem = stem_of(guarded.name);
-	struct records *records = line_records_read(line);
-
-	view_each(job, records, jobs) {
-		const char *name = job->name;
-
-		if (job->watched && strncmp(name, stem, strlen(stem)) == 0 &&
-			strcmp(stem_of(name), stem) == 0 &&
-			(!watched || strcmp(name, guarded.name) == 0))
-			watched = str("%s", name);
-	}
-	view_free(records);
-	return watched;
-}
-
-/* Allows the conversion of all lines of the tool that writes the line at `index`, because that line resembles the watched job
- * `watched`. Prints a notice if any of those lines does not use lokt yet. */
-static void manager_waive(struct crontab *crontab, size_t index, const char *watched)
-{
-	const char *tool = crontab->lines[index].manager;
-	bool has_plain = false;
-
-	for (struct cron_line *line = crontab->lines; line < crontab->lines + crontab->count;
-		line++)
-		if (line->manager == tool) {
-			has_plain |= !command_uses_lokt(line->command);
-			line->manager = NULL;
-		}
-	if (has_plain)
-		say("converting the lines of %s, because line %zu resembles the watched job %s, "
-		    "which may be another job of the same program; "
-		    "%s will put the old lines back, so convert again each time that it has run" SEE_CRON(
-			    "Jobs that a tool writes"),
-			tool, index + 1, watched, tool);
-}
-
-/* Allows the conversion of a tool's lines if Lokt 0.10.0 did not recognize the tool, and one of the lines resembles a watched
- * job. That release converted such lines, so a deploy may rely on converting them again each time that the tool, such as
- * `whenever`, has rewritten the crontab. */
-static void managers_waive(struct crontab *crontab)
-{
-	for (size_t i = 0; i < crontab->count; i++) {
-		if (!cron_manager_is_new(crontab->lines[i].manager))
-			continue;
-		const char *watched = similar_watch_find(&crontab->lines[i]);
-
-		if (watched)
-			manager_waive(crontab, i, watched);
-	}
 }
 
 static void lines_choose(struct conversion *conversion)
@@ -447,7 +378,6 @@ static void results_say(struct conversion *conversion)
 
 static int conversion_run(struct conversion *conversion)
 {
-	managers_waive(conversion->crontab);
 	lines_choose(conversion);
 	const bool planned = conversion->lokt && jobs_plan(conversion);
 

@@ -3,7 +3,6 @@
 #include "cron_managers.h"
 
 #include <stddef.h>
-#include <string.h>
 
 #include "expression.h"
 
@@ -73,9 +72,4 @@ const char *cron_managers_take(struct cron_managers *managers)
 	if (managers->block)
 		return managers->block->tool;
 	return managers->file ? managers->file->tool : NULL;
-}
-
-bool cron_manager_is_new(const char *tool)
-{
-	return tool && strcmp(tool, "Ansible") != 0 && strcmp(tool, "Puppet") != 0;
 }

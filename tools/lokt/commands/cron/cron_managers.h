@@ -2,8 +2,6 @@
 #ifndef TOOLS_CRON_MANAGERS_H
 #define TOOLS_CRON_MANAGERS_H
 
-#include <stdbool.h>
-
 struct cron_marker;
 
 /* The markers that apply at one place in a crontab. All are NULL at its top. */
@@ -17,8 +15,5 @@ void cron_managers_read(struct cron_managers *managers, const char *comment);
 /* Updates `managers` for the crontab's next line, which is a job. Returns the name of the tool that writes this job, as a
  * static string, or NULL. */
 const char *cron_managers_take(struct cron_managers *managers);
-
-/* Returns true if 0.10.0 did not know this tool, and so converted its lines. `tool` may be NULL. */
-bool cron_manager_is_new(const char *tool);
 
 #endif
