@@ -38,7 +38,7 @@ static void rights_of(struct doctor *doctor, const struct stat *st)
 			doctor, LEVEL_OK, "state", "", "only the daemon can write to %.200s", dir);
 }
 
-/* Returns audit_max, or 0 if the daemon does not report it. Such a daemon keeps no reserve either. */
+/* Returns audit_max, or 0 if the metrics do not give it. */
 static unsigned long long history_wanted(const struct doctor *doctor)
 {
 	static const char name[] = "\nlokt_log_max_bytes ";

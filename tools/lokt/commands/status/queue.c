@@ -112,9 +112,7 @@ static int steering_run(const struct steering *steering)
 		return absence_say(steering);
 	const char *reason = mount_reason(&target->mount, steering->first ? "renew" : target->name);
 
-	if (err == EINVAL) /* the word is checked, so the daemon does not know the command */
-		reason = "this mount runs a loktfs that is too old for that; upgrade it";
-	else if (!*reason || err == EIO)
+	if (!*reason || err == EIO)
 		return refusal_say(&target->mount, DEED_LEASE, target->name, err, 0);
 	say("cannot %s pid %s %s %s: %s", steering->first ? "put" : "cancel the wait of",
 		steering->word, steering->first ? "first at" : "for", target->name, reason);
