@@ -113,10 +113,7 @@ static int start(void)
 		return CODE_ERROR;
 	if ((code = directory_open(dir, true)) != CODE_OK)
 		return code;
-	if (board->one_log)
-		return supervisor_start(&options);
-	say("cannot start: nodes of an older version run in %s; stop them all first", board_dir);
-	return CODE_ERROR;
+	return supervisor_start(&options);
 }
 
 /* Ends the supervisors of these nodes, and waits until they have cleaned up. */

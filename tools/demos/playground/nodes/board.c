@@ -106,7 +106,7 @@ static bool board_is_used(int fd)
 /* Empties the board, unless a supervisor has started meanwhile. Returns false with errno set on failure. */
 static bool board_reset(int fd)
 {
-	static const struct board empty = {.one_log = true};
+	static const struct board empty = {};
 	const int lock = board_lock(5000);
 
 	if (lock < 0)

@@ -78,8 +78,6 @@ struct board {
 	struct board_run run;
 	uint32_t address; /* the IPv4 address given with --listen, or 0 */
 	bool auth;
-	/* False while nodes run that keep the items in 16 logs; see items/migrate.h. */
-	bool one_log;
 };
 
 /* `board` is the playground's shared memory, and `board_dir` the absolute path of its directory. board_open() sets
