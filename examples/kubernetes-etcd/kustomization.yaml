@@ -5,7 +5,7 @@ kind: Kustomization
 resources: [../kubernetes, etcd.yaml]
 
 images:
-- {name: etcd, newName: gcr.io/etcd-development/etcd, newTag: v3.5.36} # a change restarts one member at a time
+- {name: etcd, newName: gcr.io/etcd-development/etcd, newTag: v3.5.37} # a change restarts one member at a time
 
 generatorOptions:
   disableNameSuffixHash: true
