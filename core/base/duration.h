@@ -1,4 +1,4 @@
-/* Durations as people write them: `500ms`, `10m`, `1h 30m`, `1.5 hours`, `PT10M`, `2d`; a bare
+/* Formats durations, and parses them as people write them: `500ms`, `10m`, `1h 30m`, `1.5 hours`, `PT10M`, `2d`; a bare
  * number is seconds. */
 #ifndef CORE_DURATION_H
 #define CORE_DURATION_H
@@ -22,5 +22,14 @@ int duration_parse_up_to(const char *text, size_t len, uint64_t most_ms, uint64_
 
 /* Does the same for the time of a watch, which also has months of 32 days and years of 367. */
 int duration_parse_watch(const char *text, size_t len, uint64_t most_ms, uint64_t *ms);
+
+#define DURATION_TEXT 40 /* the buffer size for duration_spell() */
+
+/* Formats a duration for people to read: "41 s", "12 ms", "1 h 30 min". */
+void duration_spell(char out[DURATION_TEXT], int64_t ms);
+
+/* Formats a duration in at most six characters: "120ms", "4.2s", "41s", "3m20s", "1h30m", "2d4h". Writes "-" if `ms` is
+ * negative. */
+void duration_abridge(char *out, size_t room, int64_t ms);
 
 #endif

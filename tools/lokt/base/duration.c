@@ -9,59 +9,6 @@
 
 #include "str.h"
 
-/* Writes "3 min 20 s", or "3 min" if the rest is 0. */
-static void pair_spell(
-	char out[DURATION_TEXT], int64_t big, const char *unit, int64_t small, const char *subunit)
-{
-	if (small)
-		snprintf(out, DURATION_TEXT, "%" PRId64 " %s %" PRId64 " %s", big, unit, small,
-			subunit);
-	else
-		snprintf(out, DURATION_TEXT, "%" PRId64 " %s", big, unit);
-}
-
-void duration_spell(char out[DURATION_TEXT], int64_t ms)
-{
-	int64_t s = ms / 1000;
-
-	if (ms < 0)
-		snprintf(out, DURATION_TEXT, "0 ms");
-	else if (ms < 1000)
-		snprintf(out, DURATION_TEXT, "%" PRId64 " ms", ms);
-	else if (ms < 10000 && ms % 1000 >= 100)
-		snprintf(out, DURATION_TEXT, "%" PRId64 ".%" PRId64 " s", s, ms % 1000 / 100);
-	else if (s < 120)
-		snprintf(out, DURATION_TEXT, "%" PRId64 " s", s);
-	else if (s < 3600)
-		pair_spell(out, s / 60, "min", s % 60, "s");
-	else if (s < 48 * 3600)
-		pair_spell(out, s / 3600, "h", s / 60 % 60, "min");
-	else
-		pair_spell(out, s / 86400, "d", s / 3600 % 24, "h");
-}
-
-void duration_abridge(char *out, size_t room, int64_t ms)
-{
-	long long s = ms / 1000, m = s / 60, h = m / 60, d = h / 24;
-
-	if (ms < 0)
-		snprintf(out, room, "-");
-	else if (ms < 1000)
-		snprintf(out, room, "%lldms", (long long)ms);
-	else if (s < 10)
-		snprintf(out, room, "%lld.%llds", s, (long long)ms % 1000 / 100);
-	else if (s < 100)
-		snprintf(out, room, "%llds", s);
-	else if (h < 1)
-		snprintf(out, room, "%lldm%llds", m, s % 60);
-	else if (h < 48)
-		snprintf(out, room, "%lldh%lldm", h, m % 60);
-	else if (d < 100)
-		snprintf(out, room, "%lldd%lldh", d, h % 24);
-	else
-		snprintf(out, room, "%lldd", d);
-}
-
 const char *duration_text(int64_t ms)
 {
 	char text[DURATION_TEXT];

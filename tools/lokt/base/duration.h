@@ -1,10 +1,12 @@
-/* Formats durations for people to read, and reads the monotonic clocks. core/base/duration.h parses the durations that
- * people write. */
+/* Formats durations for the commands' messages, and reads the monotonic clocks. core/base/duration.h has what the daemon
+ * needs too. */
 #ifndef TOOLS_DURATION_H
 #define TOOLS_DURATION_H
 
 #include <stddef.h>
 #include <stdint.h>
+
+#include "core/base/duration.h"
 
 /* No time limit: a hold without a TTL, or a wait without a timeout. */
 #define DURATION_NONE INT64_MAX
@@ -13,15 +15,6 @@
 /* Returns true if the text of a duration has an M that could mean minutes or months. An M is not ambiguous after weeks, days or
  * hours, or in an ISO 8601 duration. */
 bool duration_is_ambiguous(const char *text);
-
-#define DURATION_TEXT 40 /* the buffer size for duration_spell() */
-
-/* Formats a duration for people to read: "41 s", "12 ms", "1 h 30 min". */
-void duration_spell(char out[DURATION_TEXT], int64_t ms);
-
-/* Formats a duration in at most six characters: "120ms", "4.2s", "41s", "3m20s", "1h30m", "2d4h". Writes "-" if `ms` is
- * negative. */
-void duration_abridge(char *out, size_t room, int64_t ms);
 
 /* Formats a duration for a sentence, such as "1 h 30 min". The result lasts until str_release(). */
 const char *duration_text(int64_t ms);
