@@ -6,26 +6,7 @@
 #include "err.h"
 #include "option.h"
 #include "text.h"
-#include "utf8.h"
 #include "word.h"
-
-void text_plain(struct text *text, const char *data, size_t len)
-{
-	for (size_t at = 0; at < len;) {
-		char letter[5] = ""; /* `data` has no NUL that would stop the decoder */
-		const char *end = letter;
-
-		for (size_t i = 0; i < sizeof(letter) - 1 && at + i < len; i++)
-			letter[i] = data[at + i];
-		const int32_t code = utf8_next(&end);
-
-		if ((code >= ' ' && code < 0x7f) || letter_is_safe(code))
-			text_add(text, letter, (size_t)(end - letter));
-		else
-			text_put(text, "?");
-		at += (size_t)(end - letter);
-	}
-}
 
 bool name_explain(const char *text, size_t len, struct text *why)
 {

@@ -26,8 +26,4 @@ bool terms_explain(const char *text, size_t len, struct text *why);
  * text. The text must not be a path. */
 bool freeze_key_explain(const char *text, struct text *why);
 
-/* Appends untrusted bytes to a line that people read. Invalid UTF-8 and each character that is not safe for a terminal become
- * '?'. See letter_is_safe(). */
-void text_plain(struct text *text, const char *data, size_t len);
-
 #endif

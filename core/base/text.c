@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "utf8.h"
 #include "word.h"
 
 void text_finish(struct text *text)
@@ -167,4 +168,47 @@ void text_key_time(struct text *text, const char *key, int64_t wall_ms)
 {
 	text_key(text, key);
 	text_time(text, wall_ms);
+}
+
+/* Returns true for the spaces that letter_is_safe() accepts. JavaScript also splits at U+FEFF. */
+static bool is_wide_space(int32_t code)
+{
+	return code == 0xa0 || code == 0x1680 || (code >= 0x2000 && code <= 0x200a) ||
+		code == 0x202f || code == 0x205f || code == 0x3000 || code == 0xfeff;
+}
+
+static void plain_add(struct text *text, const char *data, size_t len, bool spaces)
+{
+	const char least = spaces ? ' ' : '!';
+
+	for (const char *const end = data + len; data < end;) {
+		char letter[5] = ""; /* `data` has no NUL that would stop the decoder */
+		const char *at = data, *next = letter;
+
+		while (data < end && *data >= least && *data <= '~')
+			data++;
+		text_add(text, at, (size_t)(data - at));
+		if (data == end)
+			return;
+		memcpy(letter, data, end - data < 4 ? (size_t)(end - data) : 4);
+		const int32_t code = utf8_next(&next);
+
+		if (letter_is_safe(code) && (spaces || !is_wide_space(code)))
+			text_add(text, letter, (size_t)(next - letter));
+		else
+			text_put(text, "?");
+		data += next - letter;
+	}
+}
+
+void text_plain(struct text *text, const char *data, size_t len)
+{
+	plain_add(text, data, len, true);
+}
+
+void text_word(struct text *text, const char *string)
+{
+	if (!*string)
+		string = "-";
+	plain_add(text, string, strlen(string), false);
 }

@@ -40,6 +40,13 @@ void text_u64(struct text *text, uint64_t number);
  * reads as that byte. */
 void text_string(struct text *text, const char *string);
 
+/* Appends untrusted bytes to a line that people read. Invalid UTF-8 and each character that is not safe for a terminal become
+ * '?'. See letter_is_safe(). */
+void text_plain(struct text *text, const char *data, size_t len);
+
+/* Does the same for a field that scripts split at blanks. Each space of Unicode becomes '?' too, and an empty string becomes "-". */
+void text_word(struct text *text, const char *string);
+
 /* A moment as RFC 3339 in UTC with milliseconds, in quotes. `wall_ms` is since 1970. */
 void text_time(struct text *text, int64_t wall_ms);
 
