@@ -43,3 +43,10 @@ code 0 import "${sample%1.json}4.json"
 code 0 import "$T/fresh"
 same "the slots of version 4" '[["a",null,"frozen"],["b",1,null],["c",1,null],["e",null,null],["d",2,"undeclared"]]' \
 	"$(status board '[.slot_states[] | [.name, .token, .out]]' -c)"
+
+single s
+jq 'del(.sha256) | .leases[].expires_at = "2200-01-01T00:00:00.000Z"' "${sample%1.json}5.json" >"$T/fresh"
+code 0 import "${sample%1.json}5.json"
+code 0 import "$T/fresh"
+same "the fair names of version 5" '["deploy","gpu"]' "$(jq -c '[.declared[] | select(.fair) | .name]' "$M/jobs.json")"
+same "its slots" '[["2",1],["10",null]]' "$(status gpu '[.slot_states[] | [.name, .token]]' -c)"
