@@ -38,7 +38,7 @@ kept() {
 # state_make: fills the mount, and sets `before` and `last_token`.
 state_make() {
 	$who 0 bash -c "$(declare -f furnish); fail() { exit 1; }; M=$M L=$M/locks; furnish"
-	$who 0 lokt declare --mount "$M" render --slots 4 --everyone
+	$who 0 lokt declare --mount "$M" render --slots 4 --fair --everyone
 	$who 0 lokt declare --mount "$M" board --slots named --everyone
 	$who 0 lokt declare --mount "$M" board.a --everyone
 	$who 1 lokt guard --mount "$M" backup --overdue-after 26h -- false
@@ -47,7 +47,7 @@ state_make() {
 	$who 0 lokt guard --mount "$M" token -- printenv LOKT_TOKEN
 	last_token=$(<"$T/said")
 	before=$(kept)
-	[[ $before = *'"plain"'*'"deploy"'*./alias*'"backup"'*render@slots=4* && $before = *board@slots=named* ]] ||
+	[[ $before = *'"plain"'*'"deploy"'*./alias*'"backup"'*render@slots=4,fair* && $before = *board@slots=named* ]] ||
 		fail "the mount lacks something: $before"
 }
 

@@ -25,6 +25,11 @@ shows() {
 	until [ "$(lokt status "$1" --json 2>/dev/null | jq "$2")" = true ]; do sleep 0.05; done
 }
 
+# waiter NAME INDEX: prints the word by which lokt queue names that waiter of the lock.
+waiter() {
+	jq -r ".waiters[$2] | [.host_id // empty, .pid] | join(\":\")" "$M/status/$1.json"
+}
+
 # staying: waits until a $STAY runs.
 staying() {
 	until pgrep -fx "$STAY" >/dev/null; do sleep 0.05; done
