@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# A cluster stores no frame while it has a host of the last release. Afterwards that release says to upgrade, even if no host runs.
+# A new cluster compresses from its first batch, and the last release reads those frames. A forgotten host of 0.15.0 would take them for
+# damage, and ask for one checkpoint after another. It must say to upgrade instead, even if no host runs.
 . "$(dirname "$0")/../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
+forgotten=$("$lib_tree/tests/promises/build-release.sh" 0.15.0) || fail "cannot build 0.15.0"
 
 # frames FOLDER: prints how many values in that folder of the cluster's keys begin like a frame.
 frames() {
@@ -22,37 +24,59 @@ checkpoints_pass() {
 	done
 }
 
-seq 50000 >text
-old=$LOKTFS
-etcd_start 1 --unsafe-no-fsync
-host_start early session_ttl=1m
-LOKTFS=$NEW/loktfs host_start late session_ttl=1m
-checkpoints_pass
-same "the frames beside an old host" "0 0" "$(frames log) $(frames parts)"
+# The bytes of all values that the cluster has in etcd.
+bytes_stored() {
+	etcd_ctl get --prefix lokt/test/ -w json | jq '[.kvs[].value | length] | add * 3 / 4 | floor'
+}
 
-on early
+# forgotten_refused: 0.15.0 gives up with the right advice.
+forgotten_refused() {
+	local before
+	before=$(pointer)
+	mkdir -p behind
+	timeout 30 "$forgotten/loktfs" -o "cluster=test,host=behind,$ETCD_OPTIONS,state=$T/behind.state" "$T/behind" 2>said &&
+		fail "0.15.0 has joined"
+	same "the checkpoints after the attempt of 0.15.0" "$before" "$(pointer)"
+	told "of the rules, and this loktfs knows version 7; upgrade it"
+	refute "it takes the frames for damage: $(<said)" grep -q backup said
+}
+
+# The checkpoint that was last due is stored, so the pointer stays as it is.
+pointer_rests() {
+	pointer | grep -q " $(printf %016x "$(jq .cluster.checkpoint "$M/status.json")") "
+}
+
+seq -f 'This is line %g of a text.' 20000 | head -c 400000 >text
+etcd_start 1 --unsafe-no-fsync
+LOKTFS=$NEW/loktfs host_start late session_ttl=1m
+check "a write" cp text late/files/text
+within "the bytes that 400 kB of text take in a new cluster" 1000 100000 "$(bytes_stored)"
+same "the checkpoints so far" 0 "$(jq .cluster.checkpoint late/status.json)"
+forgotten_refused
+
+host_start early session_ttl=1m
+check "the last release has the file" cmp text early/files/text
 hold holder db
-upgrade
+upgrade # before the first checkpoint, which the last release would store plain, so that 0.15.0 could read it
 on late
 rules_awaited
-checkpoints_pass
-checkpoints_pass
+# While the pointer's older checkpoint has no batches, 0.15.0 replays the log from its start, and finds the rules there.
+while pointer | grep -qE '^\w+ 0{16} '; do checkpoints_pass; done
 check "some entries are frames" test "$(frames log)" -gt 0
 check "some parts are frames" test "$(frames parts)" -gt 0
 catch_up early
 check "the other host has the file" cmp text early/files/text
 check "the hold has lasted" state_is db held
 let_go "$holder"
+
+wait_until 10 pointer_rests || fail "the last checkpoint is not stored"
+forgotten_refused
+
 for host in early late; do
-	on $host
-	lokt_started
+	at $host
 	lokt_stop
 done
-
-mkdir behind
-timeout 30 "$old" -o "cluster=test,host=behind,$ETCD_OPTIONS,state=$T/behind.state" "$T/behind" 2>said && fail "the last release has joined"
-told "its hosts use version 8 of the rules, and this loktfs knows version 7; upgrade it"
-refute "it takes the frames for damage: $(<said)" grep -q backup said
+forgotten_refused
 
 LOKTFS=$NEW/loktfs host_start new session_ttl=1m
 check "a new host has the file" cmp text new/files/text
