@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # suites: once extra long
-# A session that 0.14.0 began with its default TTL of 10 s keeps that TTL through upgrades in place, to the last release and then to this
-# build. So if the host is cut off while it loads the state, its job is dead before another host gets the lock. The host's next session
-# has the new default.
+# A session that began before 0.15.0, with the default TTL of 10 s, keeps that TTL through upgrades in place, to each release since and then
+# to this build. So if the host is cut off while it loads the state, its job is dead before another host gets the lock. The host's next
+# session has the new default.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
 . "$lib_tree/tests/harness/guard-lib.sh" || exit 1
-old=$("$lib_tree/tests/promises/build-release.sh" 0.14.0) || { code=$? && echo "$old" && exit $code; }
+old=$("$lib_tree/tests/promises/build-release.sh" 0.12.0) || { code=$? && echo "$old" && exit $code; }
+second=$("$lib_tree/tests/promises/build-release.sh" 0.15.0) || exit
 last=$("$lib_tree/tests/promises/build-release.sh" "$(awk 'END { print $1 }' "$lib_tree/tests/promises/releases.txt")") || exit
 
 # beat_count: prints how many beats a has sent since its last batch.
@@ -19,20 +20,27 @@ has_beaten_twice() {
 	(($(beat_count) >= 2))
 }
 
+# both_upgrade DIRECTORY RULES: upgrades a and b to the release in that directory, and waits until they follow its rules.
+both_upgrade() {
+	local host
+	for host in a b; do
+		check "the upgrade of $host to $1" "$1/loktfs" --upgrade "$T/$host"
+		wait_until 30 serving $host || fail "$host does not serve with $1"
+	done
+	for host in a b; do
+		wait_until 30 jq -e ".cluster.rules >= $2" $host/status.json || fail "the rules stay old on $host"
+	done
+}
+
 etcd_start 1
-LOKTFS=$old/loktfs host_start b # 0.14.0 cannot join a cluster with newer rules
+LOKTFS=$old/loktfs host_start b # 0.12.0 cannot join a cluster with newer rules
 port=$(etcd_port)
 python3 "$lib_tree/tests/mount/cluster/slow-link.py" "$port" "${ETCD_URLS[0]}" 200000 >carried &
 wait_until 10 grep ready carried || fail "the link does not start"
 head -c 1000000 /dev/urandom >b/files/first
 LOKTFS=$old/loktfs HOST_TTL='' ETCD_OPTIONS=etcd=127.0.0.1:$port host_start a
-for host in a b; do
-	check "the upgrade of $host to the last release" "$last/loktfs" --upgrade "$T/$host"
-	wait_until 30 serving $host || fail "$host does not serve with the last release"
-done
-for host in a b; do
-	wait_until 30 jq -e '.cluster.rules > 6' $host/status.json || fail "the rules stay old on $host"
-done
+both_upgrade "$second" 7
+both_upgrade "$last" 8
 check "the upgrade of b" "$LOKTFS" --upgrade "$T/b"
 wait_until 30 serving b || fail "b does not serve after its upgrade"
 for ((i = 0; i < 15; i++)); do # in pieces, so that a never lags

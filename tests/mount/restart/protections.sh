@@ -114,9 +114,7 @@ broken_lease_just_after() { next_start under; }
 broken_lease_kept() { follows_break under; }
 broken_lease_end() { ends under; }
 
-# The last release kept its notes of scripts only in memory, so for an upgrade this row begins after the first one.
-script_begin() { [ "$event" = upgrade ] || script_start; }
-script_start() {
+script_begin() {
 	# shellcheck disable=SC2016 # for that shell
 	(sh -c 'echo 1h >"$0" && ./work script; exit' "$M/leases/script" &)
 	works script
@@ -125,7 +123,6 @@ script_start() {
 # A restart forgets which script has the lease.
 script_kept() {
 	local wanted=4
-	[ "$event" != upgrade ] || { script_start && check "a second upgrade" "$NEW/loktfs" --upgrade "$M" && lokt_started; }
 	[[ $event != re* ]] || wanted=0
 	kept_out script
 	# shellcheck disable=SC2016 # for that shell

@@ -3,7 +3,7 @@
 # The newest release with an older format refuses this build's log, changes nothing, and does not take it for damage. That holds
 # for a log that this build has begun, and for one that it has continued.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
-LOKT_RELEASE=0.14.0
+LOKT_RELEASE=0.15.0
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
 . "$lib_tree/tests/harness/records-lib.sh" || exit 1
 export LOKT_MOUNT=$M

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # suites: upgrade
-# A cluster that 0.14.0 has left keeps its jobs under this build. It takes the new rules, and raises max_jobs unless a host has
+# A cluster that 0.12.0 has left keeps its jobs under this build. It takes the new rules, and raises max_jobs unless a host has
 # chosen a value.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/cluster-lib.sh" || exit 1
-LOKT_RELEASE=0.14.0
+LOKT_RELEASE=0.12.0
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
 . "$lib_tree/tests/harness/records-lib.sh" || exit 1
 

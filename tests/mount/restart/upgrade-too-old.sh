@@ -2,7 +2,7 @@
 # suites: once extra
 # An upgrade in place refuses the newest daemon that is too old, which keeps its locks. An unmount leads on.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
-LOKT_RELEASE=0.14.0
+LOKT_RELEASE=0.15.0
 . "$lib_tree/tests/harness/upgrade-release-lib.sh" || exit 1
 
 lokt_start

@@ -156,7 +156,7 @@ class Storm:
 
     def roll(self) -> None:
         """Upgrades the hosts in place, with faults in between. The oldest host comes last, so the older rules last until then."""
-        kinds = self.deal([kind for kind in self.score.columns if kind != "bounce"])  # 0.15.0 does not resume its session
+        kinds = self.deal(list(self.score.columns))
         made = []
         for name in reversed(self.site.all):
             for kind in itertools.islice(kinds, GAP):
