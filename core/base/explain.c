@@ -55,7 +55,10 @@ static void unknown_explain(struct piece word, bool has_value, unsigned folder, 
 	if (nearest)
 		text_printf(why, ", the nearest is %s", nearest->word);
 	for (size_t i = 0; i < OPTIONS; i++) {
-		if (!(spec_options[i].folders & folder) || (spec_options[i].sets & SETS_OUTCOME))
+		const bool respelled = i > 0 && spec_options[i].parse == spec_options[i - 1].parse;
+
+		if (!(spec_options[i].folders & folder) || (spec_options[i].sets & SETS_OUTCOME) ||
+			respelled)
 			continue;
 		text_put(why, before);
 		text_put(why, spec_options[i].word);
