@@ -153,7 +153,7 @@ rm "$E/empty"
 check "with noclobber" bash -o noclobber -c 'echo 5m >"$1"' bash "$E/excl"
 same "as written" 300000 "$(status excl .holder.ttl_ms)"
 rm "$E/excl"
-for bad in banana 0 -1 721h none 1,5s '10m x' 'renew' $'1m\n1m'; do
+for bad in banana 0 -1 721h none 1,5s '10 x' 'renew' $'1m\n1m'; do
 	expect 'write EINVAL' "open:wr+creat+trunc:$E/bad" "write:$bad"
 	check "dropped after '$bad'" state_is bad free
 	expect 'stat ENOENT' "stat:$E/bad"
