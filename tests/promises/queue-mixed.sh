@@ -37,7 +37,8 @@ word=$(grep -oP -- '--first \K\d+:\d+' said)
 code 0 queue db --first "$word"
 upgrade
 rules_awaited
-same "the waiters" "[[$urgent,\"urgent\"],[$second,\"on an old daemon\"],[$file,\"thesis\"]]" "$(status db '[.waiters[] | [.pid, .reason]]' -c)"
+same "the waiters" "[[$urgent,\"urgent\"],[$second,\"on an old daemon\"],[$file,\"thesis\"]]" \
+	"$(status db '[.waiters[] | [.pid, .reason]]' -c)"
 
 let_go "$holder"
 wait "$urgent" || fail "the urgent job fails: $(<urgent.err)"
