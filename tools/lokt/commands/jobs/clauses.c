@@ -93,40 +93,16 @@ const char *freeze_clause(const struct job_row *row, bool blame)
 		str_opt(": ", *freeze->reason ? freeze->reason : freeze->label));
 }
 
-/* Returns a phrase that says how the run `last` lost its lock. It is for a run that failed without an exit code or a
- * signal. */
-static const char *loss_text(const struct last_run *last)
-{
-	if (strcmp(last->reason, "gone") == 0)
-		return "its host was lost or cut off, or restarted Lokt";
-	if (strcmp(last->reason, "reboot") == 0)
-		return "ended by a reboot";
-	return strcmp(last->event, "force-break") == 0 ? "its hold was broken" : "its hold expired";
-}
-
-/* Returns what an exit code means to guard, the shell and timeout(1), or "". */
-static const char *code_meaning(int64_t code)
-{
-	switch (code) {
-	case 124: return "timed out";
-	case 126: return "command cannot be run";
-	case 127: return "command not found";
-	default: return "";
-	}
-}
-
 const char *ending_clause(const struct job_row *row)
 {
 	const struct last_run *last = row->last;
-	const int64_t code = last->ending.exit;
+	char text[ENDING_TEXT];
 
-	if (last->result == LAST_UNTOLD)
-		return "ended without an exit code";
-	if (code > 0)
-		return str("exit %" PRId64 "%s", code, str_opt(", ", code_meaning(code)));
-	if (last->ending.signal > 0)
-		return str("killed by signal %" PRId64, last->ending.signal);
-	return last->result == LAST_FAILED ? loss_text(last) : "";
+	if (last->result == LAST_NONE || last->result == LAST_OK)
+		return "";
+	ending_spell(text, ending_outcome(last->ending), last->result == LAST_FAILED, last->event,
+		last->reason);
+	return str("%s", text);
 }
 
 const char *failures_clause(const struct job_row *row)

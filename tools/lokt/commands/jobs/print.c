@@ -61,10 +61,10 @@ static const char *state_style(const struct job_row *row)
 		return BOLD ";" RED;
 	if (row->acked)
 		return YELLOW;
-	switch (row->health) {
-	case HEALTH_OK: return GREEN;
-	case HEALTH_EXCUSED: return CYAN;
-	case HEALTH_FAILED: return job_row_is_stopped(row) ? DIM : YELLOW;
+	switch (row->verdict) {
+	case VERDICT_OK: return GREEN;
+	case VERDICT_EXCUSED: return CYAN;
+	case VERDICT_FAILED: return job_row_is_stopped(row) ? DIM : YELLOW;
 	default: return DIM;
 	}
 }
@@ -135,7 +135,7 @@ static bool row_write(cJSON *array, const struct job_row *row)
 	return cJSON_AddItemToArray(array, item) && text_add(item, "name", row->name) &&
 		member_copy(item, row->record->json, "uid") &&
 		cJSON_AddBoolToObject(item, "trouble", row->trouble) &&
-		text_add(item, "state", health_word(row->health)) &&
+		text_add(item, "state", verdict_word(row->verdict)) &&
 		text_add(item, "cause", words.cause) && text_add(item, "detail", words.now) &&
 		text_add(item, "runs", row->runs) &&
 		member_copy(item, row->record->json, "failures") &&

@@ -14,19 +14,17 @@
 
 #define CURRENT_MS (24LL * 3600 * 1000)
 
-static enum health health_of(const struct record *record)
+/* `lost` is true if a run of the job is lost. */
+static enum verdict verdict_of(const struct record *record, bool lost)
 {
-	if (record->watch.overdue && !record->watch.excused)
-		return HEALTH_OVERDUE;
-	if (record->failures > 0)
-		return HEALTH_FAILED;
-	if (record->watched && record->untold)
-		return HEALTH_UNTOLD;
-	if (record->watch.excused)
-		return HEALTH_EXCUSED;
-	if (record->last.result == LAST_NONE)
-		return record->watched ? HEALTH_NEW : HEALTH_NONE;
-	return record->last.result == LAST_OK ? HEALTH_OK : HEALTH_UNTOLD;
+	return verdict_decide(&(struct job_facts){.watched = record->watched,
+		.overdue = record->watch.overdue,
+		.excused = record->watch.excused,
+		.untold = record->untold,
+		.failed = record->failures > 0,
+		.ran = record->last.result != LAST_NONE,
+		.succeeded = record->last.result == LAST_OK,
+		.lost = lost});
 }
 
 /* Returns the row for a job's record. `record` is `no_record` for a lock name that has none. */
@@ -40,7 +38,7 @@ static struct job_row row_of(const char *name, const struct record *record)
 		.runs = record->runs,
 		.success_ms = record->success_ms,
 		.ended_ms = record->last.ended_ms,
-		.health = health_of(record),
+		.verdict = verdict_of(record, false),
 		.trouble = record->trouble};
 }
 
@@ -66,15 +64,15 @@ static struct job_row row_merge(const struct record *first, const struct record 
 
 bool job_row_is_stopped(const struct job_row *row)
 {
-	return row->health == HEALTH_FAILED && !row->record->watched && !row->trouble &&
+	return row->verdict == VERDICT_FAILED && !row->record->watched && !row->trouble &&
 		row->last->ending.signal == SIGTERM;
 }
 
 static int row_rank(const struct job_row *row)
 {
 	if (row->trouble)
-		return row->health == HEALTH_OVERDUE ? 0 : 1;
-	return row->health == HEALTH_FAILED || row->acked ? 2 : 3;
+		return row->verdict == VERDICT_OVERDUE ? 0 : 1;
+	return row->verdict == VERDICT_FAILED || row->acked ? 2 : 3;
 }
 
 /* Adds the rows for the lock name of the record `first`: one for each watch, or a single row if there is no watch. The
@@ -139,8 +137,7 @@ static void row_lock_set(struct job_row *row, const struct lock_view *lock)
 		if (holder->state == PARTY_LOST_RUN && job_row_owns(row, holder))
 			row->lost = holder;
 	}
-	if (row->lost && row->health != HEALTH_OVERDUE)
-		row->health = HEALTH_FAILED;
+	row->verdict = verdict_of(row->record, row->lost);
 }
 
 /* Stores the status `lock` in each row with that lock's name, or adds a row if there is none. Only the first `sorted`

@@ -12,19 +12,7 @@
 
 #include "client/policy.h"
 #include "client/view/view.h"
-
-enum health {
-	/* The job is watched, and has not succeeded for too long; it may have failed too. */
-	HEALTH_OVERDUE,
-	HEALTH_FAILED,  /* a run has failed since the last success */
-	HEALTH_EXCUSED, /* the job is overdue, but a freeze has kept it from running */
-	HEALTH_OK,      /* the last run succeeded */
-	/* The job's last run ended without an exit code. A watched job also has this state if an earlier run of `lokt
-	 * guard` ended that way since the last success. */
-	HEALTH_UNTOLD,
-	HEALTH_NEW,  /* the job is watched, and none of its runs has ended yet */
-	HEALTH_NONE, /* the lock name has no watch, and jobs.json has no run of it */
-};
+#include "core/base/verdict.h"
 
 /* A row of the board of `lokt jobs`. A lock name has one row for each watch on it, or a single row if it has no watch.
  * The pointers refer to the decoded jobs.json and status.json. */
@@ -46,7 +34,7 @@ struct job_row {
 	int64_t success_ms;
 	int64_t ended_ms; /* when the last run ended, in ms since 1970; 0 if none has */
 	int64_t now_ms;   /* the current time by the mount's clock, in ms since 1970 */
-	enum health health;
+	enum verdict verdict;
 	bool trouble;
 	bool ambiguous; /* other users also have jobs with this name */
 };
@@ -84,7 +72,7 @@ bool job_row_owns(const struct job_row *row, const struct party *party);
 bool job_row_is_current(const struct job_row *row);
 
 /* Returns true if the job is not watched, and signal 15 has ended its last run. A service ends like that at each restart, so people
- * see "stopped" where programs get HEALTH_FAILED. */
+ * see "stopped" where programs get VERDICT_FAILED. */
 bool job_row_is_stopped(const struct job_row *row);
 
 /* Returns true if the row's last run ended at or after this time, in ms since 1970. */

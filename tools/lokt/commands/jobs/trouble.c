@@ -84,7 +84,7 @@ static void forget_advise(
 	const bool own = row->record->uid == reasons->caller.uid;
 	const bool alone = reasons->role >= ROLE_OWNER ? !row->ambiguous : own;
 
-	if (alone && !row->record->declared && row->health == HEALTH_OVERDUE &&
+	if (alone && !row->record->declared && row->verdict == VERDICT_OVERDUE &&
 		cause_find(row).kind == CAUSE_NOT_STARTED)
 		advice_add(advice,
 			str("ends the watch%s, if the job is retired",

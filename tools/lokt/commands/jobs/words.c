@@ -59,9 +59,9 @@ static const char *now_text(const struct job_row *row)
 	if (job_row_is_stopped(row))
 		past = clauses(
 			str("signal 15, %s ago", since_text(row, row->ended_ms)), "not watched");
-	else if (row->health == HEALTH_FAILED && row->record->failures > 0)
+	else if (row->verdict == VERDICT_FAILED && row->record->failures > 0)
 		past = clauses(failure_text(row), str_if(!row->record->watched, "not watched"));
-	else if (row->health == HEALTH_UNTOLD && row->record->watched && row->record->untold)
+	else if (row->verdict == VERDICT_UNTOLD && row->record->watched && row->record->untold)
 		past = untold_clause(row);
 	const char *text = clauses(ack_text(row), past,
 		str_if(row->record->wants_watch, "no room for its watch"), use_text(row),
@@ -77,7 +77,7 @@ static const char *now_text(const struct job_row *row)
 /* Returns how long a job has been overdue. Returns "" if it is not overdue, or if the cause is a wrong clock. */
 static const char *lateness_text(const struct job_row *row)
 {
-	if (row->health != HEALTH_OVERDUE || cause_find(row).kind == CAUSE_CLOCK)
+	if (row->verdict != VERDICT_OVERDUE || cause_find(row).kind == CAUSE_CLOCK)
 		return "";
 	return since_text(row, row->record->watch.due_ms);
 }
@@ -86,15 +86,15 @@ static const char *state_text(const struct job_row *row)
 {
 	if (row->acked)
 		return "acked";
-	if (row->health == HEALTH_OVERDUE)
+	if (row->verdict == VERDICT_OVERDUE)
 		return str_join(" ", "overdue", lateness_text(row));
 	if (row->lost)
 		return "lost";
 	if (job_row_is_stopped(row))
 		return "stopped";
-	if (row->health == HEALTH_UNTOLD)
+	if (row->verdict == VERDICT_UNTOLD)
 		return "no outcome";
-	return row->health == HEALTH_NONE ? "-" : health_word(row->health);
+	return row->verdict == VERDICT_NONE ? "-" : verdict_word(row->verdict);
 }
 
 static const char *title_text(const struct job_row *row)
@@ -121,7 +121,7 @@ struct job_words job_words_of(const struct job_row *row)
 	struct job_words words = {
 		.title = title_text(row), .state = state_text(row), .last_ok = success_text(row)};
 
-	if (row->health == HEALTH_OVERDUE) {
+	if (row->verdict == VERDICT_OVERDUE) {
 		const struct cause cause = cause_find(row);
 
 		words.cause = cause.word;
@@ -155,30 +155,15 @@ const char *job_trouble_text(const struct job_row *row)
 	const char *lateness = lateness_text(row), *text;
 
 	assert(row->trouble);
-	if (row->health == HEALTH_OVERDUE)
+	if (row->verdict == VERDICT_OVERDUE)
 		text = cause_find(row).text;
 	else if (row->lost)
 		text = str("its run is lost, and the %s", reboot_clause(row));
-	else if (row->health == HEALTH_UNTOLD)
+	else if (row->verdict == VERDICT_UNTOLD)
 		text = untold_clause(row);
 	else
 		text = clauses(failures_clause(row), ending_clause(row));
 	if (*lateness)
 		return str("%s is overdue by %s: %s", title_text(row), lateness, text);
 	return str("%s is in trouble: %s", title_text(row), text);
-}
-
-const char *health_word(enum health health)
-{
-	static const char *const words[] = {
-		[HEALTH_OVERDUE] = "overdue",
-		[HEALTH_FAILED] = "failed",
-		[HEALTH_EXCUSED] = "excused",
-		[HEALTH_OK] = "ok",
-		[HEALTH_UNTOLD] = "untold",
-		[HEALTH_NEW] = "new",
-		[HEALTH_NONE] = "none",
-	};
-
-	return words[health];
 }

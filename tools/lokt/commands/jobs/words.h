@@ -28,8 +28,4 @@ const char *job_runs_text(const char *runs, size_t most, bool utf8);
 /* Returns a sentence about a job in trouble: "backup is overdue by 2d: never started". */
 const char *job_trouble_text(const struct job_row *row);
 
-/* Returns a job's health as the JSON output spells it: "overdue", "failed", "excused", "ok", "untold", "new" or
- * "none". */
-const char *health_word(enum health health);
-
 #endif

@@ -22,19 +22,10 @@ static enum run_state state_of(const struct last_run *last)
 	return strcmp(last->event, "auto-prune") == 0 ? RUN_PRUNED : RUN_RELEASED;
 }
 
-static uint32_t outcome_of(const struct last_run *last)
-{
-	if (last->ending.signal > 0)
-		return OUTCOME_SIGNAL + (uint32_t)last->ending.signal;
-	if (last->ending.exit >= 0)
-		return OUTCOME_EXIT + (uint32_t)last->ending.exit;
-	return OUTCOME_NONE;
-}
-
 /* Copies how the run `last` of a job's record ended into `run`. */
 static void ending_fill(struct run *run, const struct last_run *last)
 {
-	run->outcome = outcome_of(last);
+	run->outcome = ending_outcome(last->ending);
 	run->lost = run->outcome == OUTCOME_NONE && last->result == LAST_FAILED;
 }
 

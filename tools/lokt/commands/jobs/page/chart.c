@@ -260,7 +260,7 @@ static bool row_has_news(const struct job_row *row)
 
 	if (row->trouble)
 		return false;
-	return used || row->freeze || row->acked || row->health == HEALTH_FAILED;
+	return used || row->freeze || row->acked || row->verdict == VERDICT_FAILED;
 }
 
 /* Returns the class of a row in style.css. */
@@ -268,7 +268,7 @@ static const char *row_class(const struct job_row *row)
 {
 	if (row->acked)
 		return "acked";
-	return job_row_is_stopped(row) ? "stopped" : health_word(row->health);
+	return job_row_is_stopped(row) ? "stopped" : verdict_word(row->verdict);
 }
 
 /* Prints one job's row of the table, without a timeline if `lane` is NULL. */
