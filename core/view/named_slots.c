@@ -14,11 +14,10 @@ static int name_compare(const void *a, const void *b)
 	return strverscmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* Writes the slots that a claim has or names at one of its pools. */
-static void names_write(const struct link *pool, struct text *text)
+/* Finds the slots that a claim has or names at one of its pools, in order, and returns their number. */
+static size_t names_find(const struct link *pool, const char *names[GROUP_MAX])
 {
 	const struct claim *claim = link_claim(pool);
-	const char *names[GROUP_MAX];
 	size_t count = 0;
 
 	for (const struct link *link = pool; link < claim->link + claim->links; link++)
@@ -26,6 +25,14 @@ static void names_write(const struct link *pool, struct text *text)
 			names[count++] = link->lock->name + strlen(pool->lock->name) + 1;
 	if (count > 1)
 		qsort(names, count, sizeof(*names), name_compare);
+	return count;
+}
+
+static void names_write(const struct link *pool, struct text *text)
+{
+	const char *names[GROUP_MAX];
+	const size_t count = names_find(pool, names);
+
 	text_key(text, pool->lock->name);
 	text_put(text, "[");
 	for (size_t i = 0; i < count; i++) {
@@ -33,6 +40,24 @@ static void names_write(const struct link *pool, struct text *text)
 		text_string(text, names[i]);
 	}
 	text_put(text, "]");
+}
+
+bool view_slots(const struct link *link, struct text *text)
+{
+	const struct claim *claim = link_claim(link);
+	const char *names[GROUP_MAX];
+	size_t count = claim->numbered ? claim->take : 0;
+
+	if (link->pool)
+		count = names_find(link, names);
+	for (size_t i = 0; i < count; i++) {
+		text_put(text, i ? "," : "");
+		if (link->pool)
+			text_put(text, names[i]);
+		else
+			text_u64(text, link_slots(link)[i]);
+	}
+	return count > 0;
 }
 
 void view_slot_names(const struct claim *claim, struct text *text)
@@ -83,28 +108,31 @@ static int slot_compare(const void *a, const void *b)
 		((const struct named_slot *)a)->name, ((const struct named_slot *)b)->name);
 }
 
-/* Writes the declared slots of a pool, in the order in which it chooses them. */
-static void declared_write(const struct view *view, const char *pool, struct text *text)
+struct named_slot *view_slots_sorted(
+	const struct engine *engine, const char *pool, size_t *count, struct text *text)
 {
 	ARRAY(struct named_slot) slots = {};
 
-	for (struct named_slot slot = {}; named_next(view->engine, pool, &slot);)
+	for (struct named_slot slot = {}; named_next(engine, pool, &slot);)
 		array_add(&slots, slot);
 	text->failed |= slots.failed;
 	if (slots.count)
 		qsort(slots.at, slots.count, sizeof(*slots.at), slot_compare);
-	array_each(slot, &slots)
-		slot_write(view, pool, slot->name, slot->service, text);
-	array_finish(&slots);
+	*count = slots.count;
+	return slots.at;
 }
 
 /* A job keeps a slot that is retired, so the list ends with those. */
 static void slots_write(const struct view *view, const char *pool, struct text *text)
 {
 	const struct engine *engine = view->engine;
+	size_t count;
+	struct named_slot *slots = view_slots_sorted(engine, pool, &count, text);
 
 	text_put(text, ",\"slot_states\":[");
-	declared_write(view, pool, text);
+	for (size_t i = 0; i < count; i++)
+		slot_write(view, pool, slots[i].name, slots[i].service, text);
+	free(slots);
 	for (const struct lock *lock = NULL; (lock = lock_slot_after(engine, pool, lock));)
 		if (lock->holding && claim_link(claim_at(lock->holders.next), pool) &&
 			named_service(engine, pool, lock->name) == SERVICE_UNDECLARED)

@@ -26,6 +26,8 @@ static const struct fixed {
 	{INODE_JOBS_JSON, "jobs.json"},
 	{INODE_README, "README"},
 	{INODE_IGNORE, ".ignore"},
+	{INODE_STATUS_TXT, "status.txt"},
+	{INODE_JOBS_TXT, "jobs.txt"},
 };
 
 #define FIXED (sizeof(fixed) / sizeof(fixed[0]))
@@ -171,9 +173,14 @@ uint64_t inode_shown(const struct inode *inode)
 	return 1ULL << 52 | fnv_add((FNV_START ^ inode->dir) * FNV_PRIME, inode->text) >> 12;
 }
 
+uint64_t inode_in_root(const struct inode *inode)
+{
+	return inode && inode->dir == INODE_ROOT ? inode_fixed(inode->text) : 0;
+}
+
 bool inode_is_log(const struct inode *inode)
 {
-	return inode && inode->dir == INODE_ROOT && inode_fixed(inode->text) == INODE_AUDIT_JSONL;
+	return inode_in_root(inode) == INODE_AUDIT_JSONL;
 }
 
 uint64_t inode_fixed(const char *name)

@@ -32,6 +32,9 @@ enum {
 	INODE_JOBS_JSON,
 	INODE_README,
 	INODE_IGNORE,
+	INODE_STATUS_TXT,
+	INODE_JOBS_TXT,
+	INODE_RECENT_TXT,
 	INODE_FIRST = 1000, /* of the others */
 };
 
@@ -45,7 +48,9 @@ static inline uint64_t inode_shown_node(uint64_t shown)
 	return shown > INODE_SHOWN && shown < 1ULL << 52 ? shown - INODE_SHOWN : 0;
 }
 
-#define STATUS_SUFFIX ".json" /* of the files in status/ */
+#define STATUS_SUFFIX ".json" /* of the files that status/ lists */
+#define TABLE_SUFFIX ".txt"   /* of the tables in it, which may also go without */
+#define TABLE_MARK '/'        /* begins the inode::text of such a table */
 #define STATUS_MOUNT "@mount" /* the one of them that is about no name */
 
 struct inode {
@@ -53,9 +58,9 @@ struct inode {
 	uint64_t number;
 	struct carry_name *kept; /* the same for the next server, with its lookups */
 	uint32_t dir;            /* the fixed number of its folder */
-	const char *text; /* its file name: a spec; a name or "@all"; a name without ".json" */
-	unsigned opens;   /* open files with a text of their own; those of a lock are not counted */
-	bool used;        /* it was found since the last round of idle_names.h */
+	const char *text;        /* its file name: a spec; a name or "@all"; in status/ no suffix */
+	unsigned opens; /* open files with a text of their own; those of a lock are not counted */
+	bool used;      /* it was found since the last round of idle_names.h */
 	const struct handle *sized; /* the open file whose text has the size `size`, or NULL */
 	uint64_t size;
 	uint64_t base; /* of audit.jsonl, while it is open: the offset in the log of its byte 0 */
@@ -103,17 +108,27 @@ const char *inode_fixed_name(uint64_t number);
 /* Returns true for an inode of audit.jsonl. `inode` may be NULL. */
 bool inode_is_log(const struct inode *inode);
 
+/* Returns the fixed number of an inode in the root, or 0 for any other. `inode` may be NULL. */
+uint64_t inode_in_root(const struct inode *inode);
+
 /* Returns true for a folder that has a file only while the engine has such a thing, which rm(1) then ends. */
 static inline bool inode_lists_state(uint64_t number)
 {
 	return number == INODE_LEASES || number == INODE_FREEZES || number == INODE_JOBS;
 }
 
+/* Returns true for the root's files whose text is not made for a mere stat(2), since that would double the cost of `ls -l`. */
+static inline bool inode_is_unmeasured(uint64_t number)
+{
+	return number == INODE_STATUS_TXT || number == INODE_JOBS_TXT || number == INODE_RECENT_TXT;
+}
+
 /* Whether the file of this fixed number is a text that is made when it is opened. */
 static inline bool inode_is_text(uint64_t number)
 {
-	return number == INODE_STATUS_JSON || number == INODE_METRICS || number == INODE_WHY ||
-		number == INODE_JOBS_JSON || number == INODE_README || number == INODE_IGNORE;
+	return inode_is_unmeasured(number) || number == INODE_STATUS_JSON ||
+		number == INODE_METRICS || number == INODE_WHY || number == INODE_JOBS_JSON ||
+		number == INODE_README || number == INODE_IGNORE;
 }
 
 #endif

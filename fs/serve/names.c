@@ -27,6 +27,28 @@ static enum err freeze_name_read(const char *text, size_t len, struct spec *spec
 	return name_read(text, len, spec);
 }
 
+/* Returns the length of a file's name without the suffix, if it has that. */
+static size_t stem_len(const char *text, size_t len, const char *suffix)
+{
+	const size_t cut = strlen(suffix);
+
+	return len > cut && strcmp(text + len - cut, suffix) == 0 ? len - cut : len;
+}
+
+/* Reads the name of a file in status/ into spec::names, as inode::text has it. */
+static enum err status_name_read(const char *text, size_t len, struct spec *spec)
+{
+	const size_t stem = stem_len(text, len, STATUS_SUFFIX);
+
+	if (stem < len)
+		return name_read(text, stem, spec);
+	if (name_read(text, stem_len(text, len, TABLE_SUFFIX), spec) != OK)
+		return ERR_ABSENT;
+	memmove(spec->names + 1, spec->names, strlen(spec->names) + 1);
+	*spec->names = TABLE_MARK;
+	return OK;
+}
+
 uint32_t name_freezer(const struct daemon *daemon, uint64_t dir, const char *file)
 {
 	struct spec cut, whole;
@@ -47,7 +69,7 @@ enum err name_accept(
 	const struct daemon *daemon, uint64_t dir, const char **name, struct spec *spec)
 {
 	const char *text = *name;
-	const size_t len = strlen(text), suffix = strlen(STATUS_SUFFIX);
+	const size_t len = strlen(text);
 	enum err err = ERR_ABSENT;
 
 	switch (dir) {
@@ -68,8 +90,7 @@ enum err name_accept(
 			*name = STATUS_MOUNT;
 			return OK;
 		}
-		if (len > suffix && strcmp(text + len - suffix, STATUS_SUFFIX) == 0)
-			err = name_read(text, len - suffix, spec);
+		err = status_name_read(text, len, spec);
 	}
 	if (err == OK)
 		*name = spec->names;

@@ -2,6 +2,8 @@
 #include "lost_view.h"
 
 #include "core/base/path.h"
+#include "core/view/table.h"
+#include "fs/files/common/attr.h"
 #include "fs/files/lost/lost_hold.h"
 #include "fs/files/lost/parking.h"
 #include "fs/system/proc/process.h"
@@ -29,15 +31,22 @@ static void part_write(struct range part, struct text *text)
 	text_put(text, "}]");
 }
 
-static void lost_lock_write(
-	const struct daemon *daemon, const struct lock_note *note, struct text *text)
+static void lost_name(
+	const struct daemon *daemon, const struct lock_note *note, char name[NAME_MAX_LEN + 1])
 {
-	char name[NAME_MAX_LEN + 1] = "./(deleted)";
-
+	strcpy(name, "./(deleted)");
 	if (note->file & NOTE_NAMED)
 		note_name(daemon, note, name);
 	else
 		node_lock_name(node_find(daemon->host.engine, note->file), name);
+}
+
+static void lost_lock_write(
+	const struct daemon *daemon, const struct lock_note *note, struct text *text)
+{
+	char name[NAME_MAX_LEN + 1];
+
+	lost_name(daemon, note, name);
 	text_put(text, "{");
 	text_key_string(text, "name", name);
 	text_key_u64(text, "pid", (uint64_t)note->process.pid);
@@ -70,7 +79,40 @@ static void lost_list_add(const struct lock_note *note, void *context)
 	lost_lock_write(list->daemon, note, list->text);
 }
 
-void lost_locks_view(const struct daemon *daemon, const char *name, struct text *text)
+static void lost_row_add(const struct lock_note *note, void *context)
+{
+	const struct lost_list *list = context;
+	const struct view view = daemon_view(list->daemon);
+	struct text *rows = list->text;
+	char name[NAME_MAX_LEN + 1];
+
+	if (list->file && list->file != note->file)
+		return;
+	lost_name(list->daemon, note, name);
+	table_word(rows, name);
+	table_word(rows, "lost");
+	if (note->uid == UINT32_MAX) {
+		table_skip(rows, 2);
+	} else {
+		table_owner(&view, rows, user_name(note->uid), view.host);
+		table_u64(rows, note->uid);
+	}
+	if (note->process.pid > 0)
+		table_u64(rows, (uint64_t)note->process.pid);
+	else
+		table_skip(rows, 1);
+	table_skip(rows, 1);
+	if (note->slots > 1 && note->slot < NOTE_POOL)
+		table_u64(rows, note->slot);
+	else
+		table_word(rows, note->shared ? "shared" : "");
+	table_skip(rows, 2);
+	table_end(rows, "");
+}
+
+/* Calls `add` for each lost lock, or with a `name` for those that may be of that name. Returns lost_list::count. */
+static size_t lost_list_make(const struct daemon *daemon, const char *name,
+	void (*add)(const struct lock_note *note, void *context), struct text *text)
 {
 	const bool path = name && name_is_path(name);
 	const struct node *node = path ? node_at(daemon->host.engine, name) : NULL;
@@ -79,6 +121,17 @@ void lost_locks_view(const struct daemon *daemon, const char *name, struct text 
 	if (name)
 		list.file = node ? node->number : name_key(name);
 	if (node || !path)
-		lost_locks_visit(daemon, lost_list_add, &list);
-	text_put(text, list.count ? "]" : "");
+		lost_locks_visit(daemon, add, &list);
+	return list.count;
+}
+
+void lost_locks_view(const struct daemon *daemon, const char *name, struct text *text)
+{
+	if (lost_list_make(daemon, name, lost_list_add, text) > 0)
+		text_put(text, "]");
+}
+
+void lost_locks_table(const struct daemon *daemon, const char *name, struct text *rows)
+{
+	lost_list_make(daemon, name, lost_row_add, rows);
 }

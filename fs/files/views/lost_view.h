@@ -8,4 +8,7 @@
  * selects all. */
 void lost_locks_view(const struct daemon *daemon, const char *name, struct text *text);
 
+/* Adds the same locks to the rows of a status table. */
+void lost_locks_table(const struct daemon *daemon, const char *name, struct text *rows);
+
 #endif
