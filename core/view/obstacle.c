@@ -2,6 +2,7 @@
 #include "obstacle.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "core/engine.h"
@@ -109,6 +110,43 @@ bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct
 			.host = first->process.host};
 		strcpy(found->name, name);
 		strcpy(found->owner, first->owner);
+		return true;
+	}
+	return false;
+}
+
+/* Returns true if the mount has seen that somebody means this very name. */
+static bool name_is_known(const struct engine *engine, const char *name)
+{
+	struct declaration own;
+
+	return !engine_is_idle(engine, name) || job_after(engine, name, nullptr) ||
+		(declaration_of(engine, name, &own) && strcmp(own.terms.pattern, "*") != 0);
+}
+
+/* Returns true if `text` is the number of one of several slots, counted from 0 or from 1. */
+static bool is_slot_number(const char *text, uint32_t slots)
+{
+	return slots > 1 && !text[strspn(text, "0123456789")] &&
+		strtoull(text, nullptr, 10) <= slots;
+}
+
+bool obstacle_misnomer(
+	const struct engine *engine, const char *names, bool freeze, struct obstacle *found)
+{
+	char name[NAME_MAX_LEN + 1], pool[NAME_MAX_LEN + 1];
+
+	while (names_next(&names, name)) {
+		struct declaration whole = {};
+		bool misleads = freeze && strcmp(name, "all") == 0;
+
+		if (name_pool(name, pool) && declaration_named(engine, pool, &whole))
+			misleads = (freeze && whole.terms.named) ||
+				is_slot_number(name + strlen(pool) + 1, whole.terms.slots);
+		if (!misleads || name_is_known(engine, name))
+			continue;
+		*found = (struct obstacle){.kind = OBSTACLE_MISNOMER, .count = whole.terms.slots};
+		strcpy(found->name, name);
 		return true;
 	}
 	return false;

@@ -18,6 +18,8 @@ enum obstacle_kind {
 	OBSTACLE_DECLARED,
 	OBSTACLE_LIMIT,
 	OBSTACLE_TAKE, /* the request has `take` without `slots`, and no name has named slots */
+	/* obstacle::name seems to mean more than it does. obstacle::count is the size of its pool, if that has numbers. */
+	OBSTACLE_MISNOMER,
 	/* The others are about pools with named slots. obstacle::name is the pool, unless said otherwise. */
 	OBSTACLE_POOL,    /* the request has an option that such a pool refuses */
 	OBSTACLE_NO_SLOT, /* obstacle::name is a slot that is not declared */
@@ -63,6 +65,11 @@ bool obstacle_cooldown(const struct engine *engine, const char *names, struct ob
 /* Finds a requested lock that is declared, or in use, with a different number of slots than `spec` asks for, or a
  * pool with named slots that refuses its options. Returns false, with `found` unchanged, if there is none. */
 bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct obstacle *found);
+
+/* Finds one of `names` on which a new freeze, or else a new lease, would not keep out the jobs that the user has in mind:
+ * `all` for FREEZE_ALL, or POOL.X for a slot that has no such name. Returns false, with `found` unchanged, if there is none. */
+bool obstacle_misnomer(
+	const struct engine *engine, const char *names, bool freeze, struct obstacle *found);
 
 /* Finds, among the freezes on any of `names`, the one that ends last. Skips freezes whose label is `ignore`, unless
  * `ignore` is "". Returns false, with `found` unchanged, if there is none. */

@@ -80,9 +80,25 @@ void freeze_open(
 		fuse_reply_err(req, ENOMEM);
 }
 
+/* Returns true if there is no such freeze yet, and its name does not mean what it seems to. */
+static bool freeze_misleads(const struct daemon *daemon, const char *file)
+{
+	const struct engine *engine = daemon->host.engine;
+	struct freeze_key key;
+
+	return freeze_key_parse(file, &key) == OK && !freeze_find(engine, &key) &&
+		obstacle_misnomer(engine, key.name, true, &(struct obstacle){});
+}
+
 void freeze_create(struct daemon *daemon, fuse_req_t req, const struct inode *inode,
 	const struct fuse_entry_param *entry, struct fuse_file_info *fi)
 {
+	/* Refuse the open, because touch(1) writes nothing, and its close cannot fail. */
+	if (freeze_misleads(daemon, inode->text)) {
+		refuse_inode(req, EINVAL, DEED_OPEN, entry->ino);
+		inode_forget(&daemon->inodes, entry->ino, 1);
+		return;
+	}
 	const struct carry_file filled = freeze_filled(daemon, req, inode, true);
 	struct freeze_file *file =
 		freeze_file_create(daemon, inode->text, (fi->flags & O_ACCMODE) != O_WRONLY);

@@ -63,7 +63,9 @@ same "the default" 600000 "$(status x .freeze.ttl_ms)"
 same "the reason" other "$(status x .freeze.reason)"
 check "lifted" "$LOKT" unfreeze x
 
-# `all` is a name like any other.
+# Once it is declared, `all` is a name like any other.
+code 1 freeze all 1m
+: >"$M/declared/all"
 code 0 freeze all 1m
 expect 'open EBUSY' "open:rw:$L/all"
 expect 'open OK' "open:rw:$L/y"

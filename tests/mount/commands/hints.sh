@@ -34,7 +34,6 @@ silent freeze db2 1h
 
 touch prod-1
 hints "only the name prod-1 is frozen" freeze prod-1 1h --label night
-hints "only the lock named all is frozen; to freeze the whole mount: lokt freeze @all" freeze all 1h
 
 silent lock -n 101
 hinted "leased the name '102', not a descriptor" lock -n 102

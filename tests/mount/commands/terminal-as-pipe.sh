@@ -62,7 +62,7 @@ json : status deploy-2
 json : last deploy-1
 json : stats deploy-1
 json : jobs
-json : freeze all 1h
+json 'touch prod-1' freeze prod-1 1h
 json 'lokt freeze web 1h' unfreeze web
 json 'lokt freeze "web-*" 2h' freeze web-1 1h
 
