@@ -51,7 +51,8 @@ struct obstacle {
 	 * FREEZE_ALL. */
 	char name[NAME_MAX_LEN + 1];
 	char owner[OWNER_MAX + 1];
-	char label[OWNER_MAX + 1]; /* for OBSTACLE_FREEZE: the freeze label, or "" */
+	/* The label of a freeze, or "". The host may also put that of the user's own lease here. */
+	char label[OWNER_MAX + 1];
 	/* The reason that a user gave for the freeze or the hold; "" for none. */
 	char reason[DETAIL_MAX + 1];
 	/* For OBSTACLE_SERVICE: the slots that are out, as in "usb0 is frozen (smoke), ...", or "". */

@@ -7,12 +7,59 @@
 #include <sys/param.h>
 
 #include "core/base/ioctls.h"
+#include "core/state/named.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/common/errors.h"
 #include "fs/files/common/label.h"
 #include "fs/files/common/refusal.h"
 #include "fs/files/common/request.h"
 #include "fs/files/common/scripts.h"
+#include "fs/system/proc/proc.h"
+#include "fs/system/proc/process.h"
+
+#define FILES_MAX 64 /* descriptors on the mount that a sender is searched for */
+
+uint64_t lease_sole(const struct engine *engine, const char *name)
+{
+	const uint64_t id = named_is_pool(engine, name) ? 0 : engine_lease(engine, name);
+	struct record lease;
+
+	return engine_hold(engine, id, &lease) && lease.mode == MODE_EXCLUSIVE && lease.slots <= 1
+		? id
+		: 0;
+}
+
+/* Returns true if the sender is seen to have a descriptor of a file in locks/ with this name. */
+static bool sender_has_open(const struct daemon *daemon, fuse_req_t req, const char *name)
+{
+	uint64_t inodes[FILES_MAX];
+	struct process_id sender;
+	struct spec spec;
+
+	if (process_family(fuse_req_ctx(req)->pid, &sender, 1) != 1)
+		return false;
+	const int count = proc_descriptors(sender, daemon->orphans.device, inodes, FILES_MAX);
+
+	for (int i = 0; i < count; i++) {
+		const struct inode *inode = inode_find(&daemon->inodes, inodes[i]);
+
+		if (inode && inode->dir == INODE_LOCKS &&
+			daemon_spec(daemon, INODE_LOCKS, inode->text, &spec) == OK &&
+			names_have(spec.names, name))
+			return true;
+	}
+	return false;
+}
+
+bool lease_follows_loss(const struct daemon *daemon, fuse_req_t req, const char *names)
+{
+	char name[NAME_MAX_LEN + 1];
+
+	while (names_next(&names, name))
+		if (lease_sole(daemon->host.engine, name) && sender_has_open(daemon, req, name))
+			return true;
+	return false;
+}
 
 /* Returns the claim of the caller's lease, or 0 if this host knows none. */
 static uint64_t own_lease(const struct daemon *daemon, fuse_req_t req, const struct spec *spec)
@@ -50,6 +97,11 @@ static void own_lease_change(struct daemon *daemon, fuse_req_t req, const struct
 	struct event event = {.name = call->text, .spec = spec, .ttl_ms = spec->ttl_ms};
 	struct asked asked = {.deed = DEED_OPEN, .dir = INODE_LEASES, .name = call->text};
 
+	if (call->verb == LEASE_RENEW_KNOWN && !*spec->owner &&
+		lease_follows_loss(daemon, req, spec->names)) {
+		refuse(req, ESTALE, &asked);
+		return;
+	}
 	if (call->verb == LEASE_RELEASE) {
 		event.kind = EVENT_LEASE_REMOVE;
 		event.outcome = spec->outcome;

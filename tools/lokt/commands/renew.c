@@ -41,6 +41,10 @@ static int renew_refuse(const struct wish *wish, int err)
 		say("nobody holds %s; take it with:\t%s lock %s%s", wish->names, advice_lokt(),
 			wish->names, lease_terms_text(wish->ttl_ms, wish->label));
 		code = CODE_NOT_FOUND;
+	} else if (err == ESTALE) {
+		say("this job has lost %s, and somebody has taken it since; stop the job; "
+		    "to see who:\t%s status %s",
+			wish->names, advice_lokt(), status->name);
 	} else if (err != EPERM || !rival_say(&wish->mount, status, wish->label)) {
 		say("%s is %s; only its holder, or a command that runs under that hold, can renew it",
 			wish->names, foreign_text(&wish->mount, status, " to renew"));
