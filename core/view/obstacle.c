@@ -162,7 +162,8 @@ static bool party_note(const struct claim *claim, const char *name, struct obsta
 		.lease = claim->kind == HOLD_LEASE,
 		.pid = claim->process.pid,
 		.host = claim->process.host,
-		.token = claim->token};
+		.token = claim->token,
+		.until_wall_ms = claim->state == CLAIM_HELD ? claim->until_wall_ms : 0};
 	strcpy(found->name, name);
 	strcpy(found->owner, claim->owner);
 	strcpy(found->reason, claim->reason ? claim->reason : "");

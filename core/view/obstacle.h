@@ -45,7 +45,7 @@ struct obstacle {
 	/* In a cluster, the number of the host on which `pid` runs; not set for a freeze. */
 	uint32_t host;
 	uint64_t token;        /* for OBSTACLE_HOLD and OBSTACLE_COOLDOWN: the token of the grant */
-	int64_t until_wall_ms; /* when a freeze or a cooldown ends, in ms since 1970 */
+	int64_t until_wall_ms; /* when a freeze, cooldown or lease ends, in ms since 1970 */
 	int64_t since_wall_ms; /* when a cooldown's last run began, in ms since 1970 */
 	/* The name that is in the way. For a freeze or a declaration it may be `PREFIX*`, and for a freeze
 	 * FREEZE_ALL. */

@@ -2,6 +2,7 @@
 #include "file_ops.h"
 
 #include <errno.h>
+#include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -80,8 +81,15 @@ void op_rename(fuse_req_t req, fuse_ino_t parent, const char *name, fuse_ino_t t
 {
 	if (inode_is_node(parent))
 		plain_rename(daemon_of(req), req, parent, name, to, new_name, flags);
-	else
+	else if (inode_is_node(to))
 		change_refuse(req, parent, name);
+	else /* mv(1) looks for the target afterwards, which must not replace this refusal */
+		refuse(req, EPERM,
+			&(struct asked){.deed = DEED_CHANGE,
+				.dir = (uint32_t)to,
+				.name = new_name,
+				.said = name,
+				.size = strlen(name)});
 }
 
 void op_link(fuse_req_t req, fuse_ino_t ino, fuse_ino_t parent, const char *name)

@@ -69,7 +69,7 @@ struct asker {
 
 /* A refused request, as it is kept for the file "why". `name` and `said` may be truncated. `said` is usually the text
  * of a refused write. After a deadlock it is the cycle of waiters. If a host of the cluster is too old for the request,
- * it is that host's name. */
+ * it is that host's name. After a rename it is the old name. */
 struct refusal {
 	struct asker by;
 	uint64_t waited_ms;

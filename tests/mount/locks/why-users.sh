@@ -27,7 +27,8 @@ refute "a renewal by a stranger" as "$bob" sh -c "echo x >'$M/renew'"
 why "$bob" "renew: x is held by $ada$host (pid N); only the holder and its child processes may renew it"
 
 as "$ada" sh -c ": >'$M/leases/l'"
+until=$(date -ud "$(status l .holder.expires_at)" '+%F %T UTC')
 refute "a lease of ada's" as "$bob" rm "$M/leases/l"
-why "$bob" "leases/l: l is held by $ada$host (a lease); open it as the same user, with @owner= and that label; an admin can break it with rm locks/l@token=2"
+why "$bob" "leases/l: l is held by $ada$host (a lease until $until); open it as the same user, with @owner= and that label; if you break it, stop its job first, which keeps running unless it is under lokt guard; an admin can break it with rm locks/l@token=2"
 why "$ada" ""
 let_go "$holder"

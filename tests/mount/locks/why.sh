@@ -49,7 +49,7 @@ esac
 no "$TRY" "open:rw:$L/w+x@slots=2"
 why "locks/w+x@slots=2: x is in use without slots, as set by $(id -un)$host; leave slots out"
 no rm "$L/x"
-why "locks/x: x is held by $me$host (pid N); the lock is released when its holder closes the file; to break the hold, remove locks/x@token=$(status x .holder.token)"
+why "locks/x: x is held by $me$host (pid N); the lock is released when its holder closes the file; if you break it, stop its job first, which keeps running unless it is under lokt guard; to break the hold, remove locks/x@token=$(status x .holder.token)"
 no rm "$L/x@token=999"
 why "locks/x@token=999: that grant has ended; status has the token of the current one"
 hold other y
