@@ -80,7 +80,7 @@ _lokt_value() {
 # _lokt_operand COMMAND CURRENT: what may follow the command that is no flag.
 _lokt_operand() {
 	case $1 in
-	freeze) _lokt_locks "$2" @all ;;
+	freeze | wait) _lokt_locks "$2" @all ;;
 	unfreeze) _lokt_frozen "$2" ;;
 	demo) COMPREPLY=($(compgen -W 'mosaic playground' -- "$2")) ;;
 	'demo playground') COMPREPLY=($(compgen -W 'start stop status clean bench passwords' -- "$2")) ;;
@@ -90,7 +90,7 @@ _lokt_operand() {
 	jobs | declare) COMPREPLY=($(compgen -W "$(_lokt_names)" -- "$2")) ;;
 	guard | run | lock | renew) _lokt_value NAME "$2" ;;
 	unlock) if [[ $2 = *+* && $2 != */* ]]; then _lokt_value NAME "$2"; else _lokt_locks "$2"; fi ;;
-	status | list | ls | queue | exists | wait | why | stats | last) _lokt_locks "$2" ;;
+	status | list | ls | queue | exists | why | stats | last) _lokt_locks "$2" ;;
 	top) [[ $2 != */* ]] || _lokt_locks "$2" ;;
 	esac
 }

@@ -81,7 +81,7 @@ end
 # What may follow the command that is no flag.
 function __lokt_operand --argument-names command
 	switch $command
-		case freeze
+		case freeze wait
 			__lokt_locks
 			echo @all
 		case unfreeze
@@ -107,7 +107,7 @@ function __lokt_operand --argument-names command
 			else
 				__lokt_locks
 			end
-		case status list ls queue exists wait why stats last
+		case status list ls queue exists why stats last
 			__lokt_locks
 		case top
 			__lokt_locks | string match '*/*'

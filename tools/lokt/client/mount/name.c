@@ -124,7 +124,7 @@ static bool name_refuse(const char *text)
 		[MISNAME_PATTERN] = "; this takes no pattern, so name each lock",
 		[MISNAME_GROUP] = "; a + joins several names, and each of them must be valid",
 		[MISNAME_OPTIONS] =
-			"; give options as flags instead of after an @ (only lokt freeze takes @all)",
+			"; give options as flags instead of after an @ (only lokt freeze and wait take @all)",
 		[MISNAME_EMPTY] = "",
 	};
 	const char *advice = name_advise(text), *fault = name_excess(text);
@@ -145,6 +145,22 @@ bool name_accept(const char *text)
 	if (!name_is_group(text))
 		return name_refuse(text);
 	say("'%s' is a group, and this takes one name; give its names one at a time", text);
+	return false;
+}
+
+bool name_accept_wide(const char *text)
+{
+	const size_t len = strlen(text);
+
+	if (strcmp(text, FREEZE_ALL) == 0 || pattern_check(text, len) == OK)
+		return true;
+	if (len > NAME_MAX_LEN && text[len - 1] == '*')
+		say("'%s' is too long: a prefix has at most %d bytes", text, NAME_MAX_LEN - 1);
+	else if (name_classify(text) == MISNAME_PATTERN)
+		say("'%s' is not a prefix: give the beginning of a name and one *, as in 'prod-*'",
+			text);
+	else
+		return name_accept(text);
 	return false;
 }
 

@@ -11,6 +11,9 @@
 /* Returns true if `text` is a valid name. Otherwise prints the rule. */
 bool name_accept(const char *text);
 
+/* Does the same for a name, `PREFIX*` or FREEZE_ALL. */
+bool name_accept_wide(const char *text);
+
 /* Does the same for one name, or several joined by '+'. */
 bool name_accept_group(const char *text);
 
