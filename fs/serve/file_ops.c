@@ -196,5 +196,8 @@ void op_flock(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi, int op)
 
 void op_flush(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
-	file_lock_flush(daemon_of(req), req, ino, fi->lock_owner);
+	struct daemon *daemon = daemon_of(req);
+
+	hold_flush(daemon, handle_find(daemon, fi->fh), fuse_req_ctx(req)->pid);
+	file_lock_flush(daemon, req, ino, fi->lock_owner);
 }

@@ -59,8 +59,8 @@ static void handle_refuse(struct daemon *daemon, fuse_req_t req, struct handle *
 	handle_release(daemon, handle);
 }
 
-/* Tells the kernel how to use an open file. Only for files in run/ and files/ does it report each close (fact 18).
- * Their reads and writes use the page cache only if shared mappings need that, because it keeps refused writes (fact 29). */
+/* Tells the kernel how to use an open file. It reports each close (fact 18) only for files in run/ and files/, and for a hold
+ * that takes its opener's exit code. The reads and writes of the former use the page cache only if shared mappings need that, because it keeps refused writes (fact 29). */
 static struct libfuse_open open_info(struct daemon *daemon, uint64_t unique, struct handle *handle,
 	const struct carry_file *filled)
 {
@@ -70,7 +70,7 @@ static struct libfuse_open open_info(struct daemon *daemon, uint64_t unique, str
 
 	return (struct libfuse_open){.fh = handle_enter(daemon, unique, handle, filled),
 		.direct_io = !cached || wire_maps_direct(head->init, head->init_len),
-		.noflush = !plain,
+		.noflush = !plain && !(filled->kind == CARRY_HOLD && filled->takes_exit),
 		.keep_cache = cached};
 }
 

@@ -323,6 +323,52 @@ void command_confirm(const struct daemon *daemon, fuse_req_t req, size_t size)
 		fuse_reply_write(req, size);
 }
 
+static void outcome_store(struct hold *hold, uint32_t outcome)
+{
+	hold->handle.file->outcome = outcome;
+	if (hold->more)
+		hold->more->outcome = outcome;
+}
+
+/* Replaces the opener's exit code by `outcome`, for good. */
+static void exit_override(struct hold *hold, uint32_t outcome)
+{
+	outcome_store(hold, outcome);
+	in_this_order(); /* or a crash could leave a success that nothing takes back */
+	hold->handle.file->takes_exit = false;
+}
+
+static bool has_early_outcome(const struct daemon *daemon, const struct hold *hold)
+{
+	struct record grant;
+
+	return engine_hold(daemon->host.engine, hold->id, &grant) &&
+		grant.run.outcome != OUTCOME_NONE;
+}
+
+/* This cannot wait for RELEASE, which has no sender and comes late: `{ false; } 9>LOCK; exit 0` would look like a
+ * success (fact 41). */
+void hold_flush(struct daemon *daemon, struct handle *handle, int32_t tid)
+{
+	if (!handle || handle->type != &hold_type || !handle->file->takes_exit)
+		return;
+	struct hold *hold = container_of(handle, struct hold, handle);
+
+	if (has_early_outcome(daemon, hold)) { /* it came through the file `renew` */
+		exit_override(hold, OUTCOME_NONE);
+		return;
+	}
+	const bool may_take = hold->process && host_holds(&daemon->host, hold->id);
+	const int code = may_take ? process_exit_code(hold->process, tid) : -1;
+
+	/* A close after the opener's success shows that another process was still at work, and that one may have failed. */
+	if (code >= 0)
+		outcome_store(hold, OUTCOME_EXIT + (uint32_t)code);
+	else if (handle->file->outcome == OUTCOME_EXIT &&
+		!engine_bound(daemon->host.engine, hold->id))
+		outcome_store(hold, OUTCOME_NONE);
+}
+
 /* Stores an outcome until the hold ends. The engine receives the outcome only then, so a cluster commits nothing now.
  * Refuses the request and returns false if the hold has ended or the daemon is stopping. */
 static bool outcome_keep(struct daemon *daemon, struct hold *hold, fuse_req_t req, uint32_t outcome,
@@ -333,9 +379,7 @@ static bool outcome_keep(struct daemon *daemon, struct hold *hold, fuse_req_t re
 		refuse(req, daemon->stopping ? ESHUTDOWN : ESTALE, asked);
 		return false;
 	}
-	hold->handle.file->outcome = outcome;
-	if (hold->more)
-		hold->more->outcome = outcome;
+	exit_override(hold, outcome);
 	return true;
 }
 
@@ -362,6 +406,8 @@ static void hold_write(
 	}
 	handle->file->told = true;
 	handle->file->expected = 0; /* what is read next is a fresh line */
+	if (event.kind == EVENT_OUTCOME && handle->file->takes_exit)
+		exit_override(hold, OUTCOME_NONE);
 	if (outcome != OUTCOME_NONE && !outcome_keep(daemon, hold, req, outcome, &asked))
 		return;
 	if (reason)

@@ -53,6 +53,10 @@ void holds_notify(struct daemon *daemon);
 /* host::notice: does that for one hold. */
 void hold_notify(void *context, void *request);
 
+/* Handles the close of one descriptor of an open file by the thread `tid`, which still waits for the reply. If that is a hold
+ * with carry_file::takes_exit, it takes the exit code of its opener, or takes a success back. `handle` may be NULL. */
+void hold_flush(struct daemon *daemon, struct handle *handle, int32_t tid);
+
 /* Takes the holds that are bound to a process which has ended. */
 void holds_unbind(struct daemon *daemon);
 

@@ -10,6 +10,7 @@
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "fs/system/clock.h"
@@ -347,6 +348,28 @@ enum reason process_end(struct process *process, int32_t *signal)
 		return REASON_UNKNOWN;
 	*signal = code & 0x7f;
 	return *signal ? REASON_KILLED : REASON_EXITED;
+}
+
+int process_exit_code(const struct process *process, int32_t tid)
+{
+	const int32_t pid = process->id.pid;
+	struct stat_line whole, thread;
+	char root[2];
+
+	/* Ask has_memory() first: a process may also flush in execve(2), where it blocks a read of its stat (fact 37). */
+	if (tid <= 0 || has_memory(process) || (tid != pid && group_of(tid) != pid))
+		return -1;
+	if (!stat_read(tid, &thread) || !(thread.flags & STAT_EXITING))
+		return -1;
+	if (!stat_read(pid, &whole) || whole.start_ns != process->id.start_ns ||
+		proc_has_thread(pid))
+		return -1;
+	const int status = whole.exit_code ? whole.exit_code : thread.exit_code;
+
+	/* The kernel shows 0 to whoever may not trace the process. The link takes the same right, and fails without it. */
+	if (status == 0 && !proc_read_link(tid, "root", root, sizeof(root)))
+		return -1;
+	return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
 bool process_watch(struct process *process)

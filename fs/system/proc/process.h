@@ -35,6 +35,10 @@ bool process_has_opened(struct process_id id);
  * it, REASON_KILLED with a signal, REASON_EXITED, or REASON_UNKNOWN. */
 enum reason process_end(struct process *process, int32_t *signal);
 
+/* Returns the code, from 0 to 255, with which the process is exiting, if `tid` is its last thread and waits for the reply to a
+ * FLUSH (fact 41). Returns -1 for any other thread, if the process runs on or was killed, or if its code cannot be known. */
+int process_exit_code(const struct process *process, int32_t tid);
+
 /* Has process_ended() give the process once it ends, and puts an end to that. Each watcher takes part in a
  * count. False: it has no pidfd, or there is no memory. */
 bool process_watch(struct process *process);

@@ -147,7 +147,8 @@ class Regulars:
                      "--", "sh", "-c", f"""echo '{{"token":'$LOKT_TOKEN'}}'; {attempt.ending.script}"""]
         else:
             spec = f"{name}@owner={attempt.label}" + (f",overdue={watch}" if watch else "")
-            words = ["sh", "-c", f'exec 9<"$LOKT_MOUNT/locks/{spec}" && head -n 1 <&9 && exec cat']
+            work = "cat && exec 9<&-" if watch else "exec cat"  # a watched hold has no outcome only if it is closed before the exit
+            words = ["sh", "-c", f'exec 9<"$LOKT_MOUNT/locks/{spec}" && head -n 1 <&9 && {work}']
         with open(f"{self.site.directory}/regulars.log", "ab") as log:
             job = subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, env=self.site.environment(attempt.host))
         assert job.stdout
