@@ -219,14 +219,16 @@ static void node_learn(enum place place, const char *text, const struct fuse_ent
 	node->cached = true;
 }
 
-void file_opened(struct process *process, struct thread *thread, uint64_t node, uint64_t fh)
+void file_opened(struct process *process, struct thread *thread, uint64_t node,
+	const struct fuse_open_out *open)
 {
 	struct file *file = kfile_create();
 
 	file->place = thread->place;
 	strcpy(file->text, thread->text);
 	file->node = node;
-	file->fh = fh;
+	file->fh = open->fh;
+	file->flushes = file->place == AT_LOCKS && !(open->open_flags & FOPEN_NOFLUSH);
 	file->flags = thread->flags;
 	judge_opened(process, thread, file);
 	for (int i = 0; i < FDS && file->place != AT_DECLARED; i++)
@@ -294,10 +296,10 @@ static void opened(struct process *process, struct thread *thread, const struct 
 		node_learn(thread->place, thread->text, &entry);
 		if (entry.entry_valid == 0 || thread->place == AT_DECLARED)
 			knode_find(thread->place, thread->text)->cached = false;
-		file_opened(process, thread, entry.nodeid, open.fh);
+		file_opened(process, thread, entry.nodeid, &open);
 	} else if (err == 0) {
 		memcpy(&open, data, sizeof(open));
-		file_opened(process, thread, request->node, open.fh);
+		file_opened(process, thread, request->node, &open);
 	}
 }
 

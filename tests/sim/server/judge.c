@@ -97,6 +97,7 @@ void judge_used(struct thread *thread)
 	thread->logged_seq = 0;
 	thread->asked_ns = world->mono_ns;
 	thread->was_lost = thread->file->hold && thread->file->hold->ended;
+	early_asked(thread);
 }
 
 /* The log does not say which of a process's threads is granted: it may have been this one. */
@@ -141,6 +142,7 @@ void judge_opened(struct process *process, struct thread *thread, struct file *f
 		fail("%d was granted %s, but the log does not say so", process->pid, file->text);
 		return;
 	}
+	outcome_opened(file);
 	found->claimed = true;
 	if (found->wish.every_ms)
 		line_acked(found->seq);

@@ -91,6 +91,15 @@ void slot_read(
 /* Returns the outcome that a written text reports, as wish::outcome. */
 unsigned outcome_written(const char *text);
 
+/* Checks that exactly those holds send FLUSH that take their opener's exit code. */
+void outcome_opened(const struct file *file);
+
+/* Notes what the answer to a process's FLUSH means for the outcome of a hold. */
+void outcome_flushed(const struct process *process, const struct file *file, int err);
+
+/* Notes that a thread begins to write an early outcome, if it does. */
+void early_asked(const struct thread *thread);
+
 /* Judge the answer to such a write, and the outcome in the line that ends a hold. */
 void outcome_answered(const struct process *process, const struct thread *thread, int err);
 void outcome_logged(const struct log_entry *entry, const struct hold *hold);

@@ -28,6 +28,14 @@ static struct hold *hold_meant(const struct thread *thread)
 	return token ? hold_of_token(strtoull(token + 1, NULL, 10)) : thread->file->hold;
 }
 
+void early_asked(const struct thread *thread)
+{
+	struct hold *hold = early_written(thread) ? hold_meant(thread) : NULL;
+
+	if (hold)
+		hold->early_asked = true;
+}
+
 static bool is_reported(const struct hold *hold, unsigned outcome)
 {
 	for (const struct process *process = world->people; process < world->people + PEOPLE;

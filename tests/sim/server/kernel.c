@@ -29,6 +29,7 @@ const char *opcode_word(uint32_t opcode)
 	case FUSE_READ: return "READ";
 	case FUSE_WRITE: return "WRITE";
 	case FUSE_RELEASE: return "RELEASE";
+	case FUSE_FLUSH: return "FLUSH";
 	case FUSE_INIT: return "INIT";
 	case FUSE_INTERRUPT: return "INTERRUPT";
 	case FUSE_CREATE: return "CREATE";
@@ -109,6 +110,8 @@ void kernel_unmount(void)
 		request->used = false;
 		if (request->thread)
 			thread_answered(request, ECONNABORTED, NULL, 0);
+		else if (request->opcode == FUSE_FLUSH)
+			flush_answered(request->process, request->file, ECONNABORTED);
 	}
 	judge_unmounted();
 }
@@ -167,6 +170,14 @@ static ssize_t interrupt_read(struct request *request, char *data)
 	return (ssize_t)header.len;
 }
 
+/* Returns the thread that a request names, or 0. A FLUSH comes from the last thread of its process. */
+static int32_t sender_of(const struct request *request)
+{
+	if (request->opcode == FUSE_FLUSH)
+		return request->process->threads[request->process->n_threads - 1].tid;
+	return request->thread ? request->thread->tid : 0;
+}
+
 static ssize_t request_read(struct request *request, char *data)
 {
 	const struct fuse_in_header header = {.len = (uint32_t)sizeof(header) + request->len,
@@ -175,7 +186,7 @@ static ssize_t request_read(struct request *request, char *data)
 		.nodeid = request->node,
 		.uid = request->process ? request->process->uid : 0,
 		.gid = request->process ? request->process->uid : 0,
-		.pid = request->thread ? (uint32_t)request->thread->tid : 0};
+		.pid = (uint32_t)sender_of(request)};
 
 	request->sent = world->judge.behind = true;
 	__real_memcpy(data, &header, sizeof(header));
@@ -320,6 +331,8 @@ static ssize_t answered(const struct fuse_out_header *header, const char *data, 
 	world->in_world = true;
 	if (request->thread)
 		thread_answered(request, -header->error, data, len);
+	else if (request->opcode == FUSE_FLUSH)
+		flush_answered(request->process, request->file, -header->error);
 	world->in_world = false;
 	return (ssize_t)header->len;
 }

@@ -18,7 +18,7 @@ foreach name : [
   'timerfd_create', 'timerfd_settime', 'signalfd', 'sigprocmask', 'signal', 'epoll_create1',
   'epoll_ctl', 'epoll_wait', 'clock_gettime', 'time', 'uname', 'getpid', 'geteuid', 'getegid',
   'setrlimit64', 'closefrom', 'exit', '_exit', 'usleep', 'memfd_create', 'mmap64', 'munmap', 'memcpy',
-  'syscall', 'ioctl', 'proc_is_ours', 'stat_read', 'proc_script', 'proc_open', 'inspect',
+  'syscall', 'ioctl', 'proc_is_ours', 'stat_read', 'proc_script', 'proc_open', 'proc_read_link', 'inspect',
   'proc_group', 'proc_has_thread', 'proc_descriptors', 'user_ask', 'user_name', 'clock_boot_id', 'journal_begin',
   'journal_fail', 'message',
   'mountpoint_unmount', 'mountpoint_identity', 'mountpoint_number',
@@ -47,13 +47,15 @@ if sim_plain
   sim_planted = []
   foreach source : ['../../../fs/log/journal.c', '../../../core/rules/jobs.c', '../../../core/rules/named_queue.c',
       '../../../core/rules/fair.c', '../../../core/rules/place.c', '../../../core/engine.c', '../../../core/rules/arrival.c',
-      '../../../core/state/named.c', '../../../fs/orphans/orphan_scan.c']
+      '../../../core/state/named.c', '../../../fs/orphans/orphan_scan.c', '../../../fs/files/locks/hold_file.c',
+      '../../../fs/system/proc/process.c']
     sim_planted += custom_target(input: source, output: 'planted_' + import('fs').name(source),
       command: [sim_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: ['plant.py', '../../harness/helpers/planting.py'])
   endforeach
   # The linker takes from the library only what the planted copy does not define.
   lokt_sim_planted = executable('lokt-sim-planted', sim_planted, objects: lokt_sim.extract_objects(sim_sources),
-    include_directories: include_directories('../../../core', '../../../fs/log', '../../../core/rules', '../../../core/state', '../../../fs/orphans'),
+    include_directories: include_directories('../../../core', '../../../fs/log', '../../../core/rules', '../../../core/state', '../../../fs/orphans',
+      '../../../fs/files/locks', '../../../fs/system/proc'),
     implicit_include_directories: false,
     link_with: sim_daemon, link_args: sim_calls, dependencies: [core, fuse, crypto], override_options: 'b_lto=false')
   programs += lokt_sim_planted

@@ -1,12 +1,16 @@
 /* See people.h: processes, their threads and descriptors. What calls do is in calls.c. */
 #include "people.h"
 
+#include <linux/fuse.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 
+#include "judge.h"
 #include "kernel.h"
+#include "records.h"
 #include "story.h"
 
 struct process *process_of(int32_t pid)
@@ -73,15 +77,29 @@ struct process *process_fork(const struct process *parent, uint32_t uid, unsigne
 	return process;
 }
 
+bool process_is_exiting(const struct process *process)
+{
+	return process->dying && process->closes == 0;
+}
+
+bool process_is_hidden(const struct process *process)
+{
+	return records_are_used() && process->pid % 5 == 0;
+}
+
 /* All its calls have ended: its files are closed, and then it is gone. */
 static void process_finish(struct process *process)
 {
 	for (unsigned t = 0; t < process->n_threads; t++)
 		if (process->threads[t].request)
 			return;
+	if (process->closes > 0)
+		return;
 	for (int i = 0; i < FDS; i++)
 		if (process->fds[i])
 			process_close(process, i);
+	if (process->exit_closes > 0)
+		return;
 	process->alive = false;
 	process->ended_ns = world->mono_ns;
 	process->reaped = dice_once(&world->dice, 2);
@@ -93,6 +111,8 @@ void process_end_by(struct process *process, int number)
 	say("%d: %s", process->pid, number ? "is killed" : "exits");
 	process->dying = true;
 	process->exit_code = number;
+	if (number == 0 && records_are_used() && process->pid / 3 % 3 == 0)
+		process->exit_code = W_EXITCODE(3, 0);
 	for (unsigned t = 0; t < process->n_threads; t++) {
 		process->threads[t].op =
 			process->threads[t].request ? process->threads[t].op : OP_NONE;
@@ -101,6 +121,33 @@ void process_end_by(struct process *process, int number)
 			kernel_interrupt(process->threads[t].request, true);
 	}
 	if (process->alive)
+		process_finish(process);
+}
+
+/* The request keeps the descriptor's reference, so RELEASE follows its answer. */
+static void flush_send(struct process *process, struct file *file)
+{
+	const struct fuse_flush_in in = {.fh = file->fh, .lock_owner = (uint64_t)process->pid};
+	struct request *request =
+		kernel_send(FUSE_FLUSH, file->node, process, NULL, &in, sizeof(in));
+
+	say("%d: FLUSH %llu", process->pid, (unsigned long long)request->order);
+	request->file = file;
+	if (process->dying)
+		process->exit_closes++;
+	else
+		process->closes++;
+}
+
+void flush_answered(struct process *process, struct file *file, int err)
+{
+	outcome_flushed(process, file, err);
+	if (process->closes > 0)
+		process->closes--;
+	else
+		process->exit_closes--;
+	kfile_put(file);
+	if (process->dying)
 		process_finish(process);
 }
 
@@ -113,7 +160,10 @@ void process_close(struct process *process, int fd)
 	for (unsigned t = 0; t < process->n_threads; t++)
 		if (process->threads[t].fd == fd)
 			process->threads[t].sleeps = false; /* on what its process no longer has */
-	kfile_put(file);
+	if (file->flushes && !file->dead)
+		flush_send(process, file);
+	else
+		kfile_put(file);
 }
 
 void thread_idle(struct process *process, struct thread *thread)

@@ -14,7 +14,16 @@ struct process *process_fork(const struct process *parent, uint32_t uid, unsigne
 /* What a user is called. */
 const char *user_of(uint32_t uid);
 
-/* A process ends: by a signal, or by itself (0). */
+/* Returns true if the kernel shows that the process is exiting. One that is in close(2) must first get its answer. */
+bool process_is_exiting(const struct process *process);
+
+/* Returns true if the server may not trace the process, so that /proc shows 0 for its exit code. */
+bool process_is_hidden(const struct process *process);
+
+/* The kernel has the answer to the FLUSH by which a process closes a descriptor of this file. */
+void flush_answered(struct process *process, struct file *file, int err);
+
+/* A process ends: by a signal, or by itself (0). One in three of those that run jobs then exits with 3. */
 void process_end_by(struct process *process, int signal);
 
 /* Begins a call. Each is answered by thread_answered(), at once or later. */
@@ -32,8 +41,10 @@ void process_close(struct process *process, int fd);
 /* The kernel has the answer to what a thread waits for. */
 void thread_answered(struct request *request, int err, const char *data, size_t len);
 
-/* Gives the process a descriptor of the file `node` that it has opened. The server knows the open file as `fh`. */
-void file_opened(struct process *process, struct thread *thread, uint64_t node, uint64_t fh);
+/* Gives the process a descriptor of the file `node` that it has opened. The server has replied with `open`. */
+struct fuse_open_out;
+void file_opened(struct process *process, struct thread *thread, uint64_t node,
+	const struct fuse_open_out *open);
 
 /* The call of a thread is over. */
 void thread_idle(struct process *process, struct thread *thread);

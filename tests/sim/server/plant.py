@@ -19,6 +19,10 @@ FAULTS = {
     "note-before-sync": ("journal.c", "if (err == 0 && sync && (err = disk_sync(",
                          "if (ON && err == 0 && sync) { journal_note_safe(journal); } @"),
     "visitor-counted": ("jobs.c", "names_have(record->no_run_of, name)", "(@ && !ON)"),
+    "success-kept": ("hold_file.c", "handle->file->outcome == OUTCOME_EXIT &&", "@ !ON &&"),
+    "exit-lost-in-crash": ("hold_file.c", "handle_revive(&hold->handle, file);",
+                           "@ if (ON && file->takes_exit) { file->outcome = OUTCOME_NONE; }"),
+    "hidden-exit-believed": ("process.c", "status == 0 &&", "@ !ON &&"),
 }
 
 # These need a seed with named slots.

@@ -59,7 +59,15 @@ static void job_forget(struct process *process, struct thread *thread)
 		fold->n_jobs ? fold->jobs[below(fold->n_jobs)].is[FIELD_NAME] : "a");
 }
 
-/* Reports the outcome of a hold, or closes one that has it. Returns false if the process has no hold. */
+/* Ends a job as a shell script does, which may leave a child behind. */
+static void job_exit(struct process *process)
+{
+	if (below(2))
+		process_fork(process, process->uid, 1);
+	process_end_by(process, 0);
+}
+
+/* Reports the outcome of a hold or exits with it, or closes one that has it. Returns false if the process has no hold. */
 static bool job_end(struct process *process, struct thread *thread)
 {
 	static const char *const outcomes[] = {"exit 0\n", "exit 0\n", "exit 7", "signal 15\n"};
@@ -69,7 +77,9 @@ static bool job_end(struct process *process, struct thread *thread)
 
 		if (!file || file->dead || !file->hold)
 			continue;
-		if (file->hold->outcome || file->hold->ended)
+		if (file->flushes && below(3))
+			job_exit(process);
+		else if (file->hold->outcome || file->hold->ended)
 			process_close(process, fd);
 		else
 			thread_write(process, thread, fd, outcomes[below(4)]);

@@ -21,7 +21,7 @@
  *	fair              fair names, and the waiters that root steers
  *	named             pools with named slots, and what root does to them
  *	records, fold     their watches and forgets, and the records of jobs that follow from a log
- *	kernel, files     FUSE as the kernel speaks it: queues, interrupts, FORGET, RELEASE, poll wake-ups, RESEND
+ *	kernel, files     FUSE as the kernel speaks it: queues, interrupts, FORGET, FLUSH, RELEASE, poll wake-ups, RESEND
  *	vdisk, vcalls, vlook   the state directory, and what a power failure leaves of it
  *	vsystem, vprocess, vmount   time and sleeping; /proc and pidfds; the work of the supervisor
  *	life, memory      the life of a server; its memory is restored before each, so it may die anywhere

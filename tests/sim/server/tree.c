@@ -161,10 +161,10 @@ void tree_answered(
 	if (err == 0 && thread->opcode == FUSE_CREATE) {
 		memcpy(&entry, data, sizeof(entry));
 		memcpy(&open, data + sizeof(entry), sizeof(open));
-		file_opened(process, thread, entry.nodeid, open.fh);
+		file_opened(process, thread, entry.nodeid, &open);
 	} else if (err == 0 && thread->opcode == FUSE_OPEN) {
 		memcpy(&open, data, sizeof(open));
-		file_opened(process, thread, thread->inode, open.fh);
+		file_opened(process, thread, thread->inode, &open);
 	}
 	thread_idle(process, thread);
 }

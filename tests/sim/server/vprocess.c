@@ -28,6 +28,7 @@ struct pidfd_info {
 
 bool __wrap_proc_is_ours(void);
 bool __wrap_stat_read(int32_t pid, struct stat_line *stat);
+bool __wrap_proc_read_link(int32_t pid, const char *name, char *text, size_t room);
 struct process_id __wrap_proc_script(int32_t pid);
 int __wrap_proc_open(int32_t pid, const char *name);
 int32_t __wrap_proc_group(int32_t tid);
@@ -129,10 +130,24 @@ bool __wrap_stat_read(int32_t pid, struct stat_line *stat)
 	*stat = (struct stat_line){.state = process->alive ? 'S' : 'Z',
 		.parent = process->parent,
 		.threads = (int32_t)process->n_threads,
-		.flags = process->dying ? 4 : 0,
+		.flags = process_is_exiting(process) ? STAT_EXITING : 0,
 		.start_ns = process->start_ns,
-		.exit_code = process->alive && !process->dying ? 0 : process->exit_code};
+		.exit_code = process_is_exiting(process) && !process_is_hidden(process)
+			? process->exit_code
+			: 0};
 	return true;
+}
+
+/* Only the link `root` exists. */
+bool __wrap_proc_read_link(int32_t pid, const char *name, char *text, size_t room)
+{
+	const struct process *process = process_of_thread(pid);
+	const bool found = strcmp(name, "root") == 0 && process && process->alive &&
+		!process_is_hidden(process);
+
+	snprintf(text, room, "%s", found ? "/" : "");
+	errno = EACCES;
+	return found;
 }
 
 /* The simulation has no scripts, so a user's processes share a lease without a label. tests/mount/locks/rival-*.sh test that rule. */
@@ -159,7 +174,7 @@ bool __wrap_proc_has_thread(int32_t pid)
 {
 	const struct process *process = process_of(pid);
 
-	return process && process->alive && !process->dying;
+	return process && process->alive && !process_is_exiting(process);
 }
 
 int __wrap_proc_descriptors(struct process_id id, const char *device, uint64_t *inodes, int room)
