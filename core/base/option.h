@@ -46,7 +46,7 @@ int spec_options_read(struct piece rest, unsigned folder, struct spec *spec);
 int spec_read(const char *text, size_t len, unsigned folder, const struct spec_defaults *defaults,
 	struct spec *spec);
 
-#define OPTIONS 24
+#define OPTIONS 25
 /* The bit of option::sets for the options `exit=` and `signal=`. They are valid only when a lease is released with rm. */
 #define SETS_OUTCOME 1024U
 #define SETS_REASON 32768U /* likewise for `reason=` */

@@ -60,6 +60,33 @@ bool view_slots(const struct link *link, struct text *text)
 	return count > 0;
 }
 
+/* Writes a word for each pool of a hold, or one word if it has no slots. */
+static void pools_write(const struct claim *claim, struct text *text)
+{
+	const size_t before = text->len;
+
+	for (const struct link *link = claim->link; link < claim->link + claim->links; link++)
+		if (view_slots(link, text))
+			text_put(text, " ");
+	if (text->len == before)
+		text_put(text, claim->mode == MODE_EXCLUSIVE && claim->slots == 1 ? "0 " : "- ");
+}
+
+void view_words(const struct view *view, uint64_t id, const struct spec *spec, struct text *text)
+{
+	const struct claim *claim = claim_find(view->engine, id);
+
+	if (!claim || claim->state != CLAIM_HELD)
+		return;
+	if (spec->read_slot)
+		pools_write(claim, text);
+	if (spec->read_token)
+		text_u64(text, claim->token);
+	else if (!text->failed)
+		text->len--; /* the blank */
+	text_put(text, "\n");
+}
+
 void view_slot_names(const struct claim *claim, struct text *text)
 {
 	if (!claim->pooled)

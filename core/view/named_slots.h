@@ -12,6 +12,9 @@ struct named_slot;
  * if there are none. */
 bool view_slots(const struct link *link, struct text *text);
 
+/* Writes the line that the option `read` of `spec` asks for, about the hold `id`. Writes nothing unless that hold lasts. */
+void view_words(const struct view *view, uint64_t id, const struct spec *spec, struct text *text);
+
 /* Returns the `*count` declared slots of a pool, in the order in which it chooses them. The caller frees them. A failed allocation
  * marks `text` as failed. */
 struct named_slot *view_slots_sorted(

@@ -14,7 +14,7 @@
 #define AT_SIGN "; a text with @ is not a name, but lokt name TEXT makes one"
 #define OPTIONS                                                                                    \
 	"options are ttl, timeout, try, shared, slots, take, owner, frozen, ignore, bind, every, " \
-	"retry, overdue, latest, idle, reason"
+	"retry, overdue, latest, idle, reason, read"
 #define LABEL "only @label= may follow, with 1 to 64 of A-Z a-z 0-9 . _ - :"
 #define NAMES                                                                                      \
 	"is not a name; use A-Z a-z 0-9 . _ - and no leading . or -; lokt name TEXT makes one of any text"
@@ -81,7 +81,7 @@ static const struct {
 	  {"db@ownr=1",
 		  "unknown option ownr, the nearest is owner; options are ttl, timeout, try, "
 		  "shared, slots, take, owner, frozen, ignore, every, retry, overdue, latest, "
-		  "reenter, reason"},
+		  "reenter, reason, read"},
 	  {"db@fair", "fair is only for declared/; leave it out"},
 	  {"db@reason=one try, and more",
 		  "a comma ends the reason; write %2C for a comma in its text"},

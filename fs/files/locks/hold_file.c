@@ -8,6 +8,7 @@
 
 #include "core/base/duration.h"
 #include "core/rules/reason.h"
+#include "core/view/named_slots.h"
 #include "fs/files/common/daemon.h"
 #include "fs/files/lost/lost_hold.h"
 #include "fs/system/proc/process.h"
@@ -246,41 +247,51 @@ static void hold_place_set(const struct daemon *daemon, const struct hold *hold,
 }
 
 /* Writes the line of a hold that a host of a cluster knows better than its engine: it is lost, or the state is not loaded. */
-static void line_make(const struct daemon *daemon, const struct hold *hold, struct text *line)
+static void line_make(const struct hold *hold, const char *names, bool holds, struct text *line)
 {
-	const struct inode *inode = inode_find(&daemon->inodes, hold_inode(hold));
-	struct spec spec;
-
 	text_put(line, "{");
-	if (inode &&
-		spec_parse(inode->text, strlen(inode->text), &daemon->options.defaults, &spec) ==
-			OK)
-		text_key_string(line, "name", spec.names);
+	if (*names)
+		text_key_string(line, "name", names);
 	text_key_u64(line, "token", hold->handle.file->token);
-	text_key_string(line, "state", host_holds(&daemon->host, hold->id) ? "held" : "lost");
+	text_key_string(line, "state", holds ? "held" : "lost");
 	text_put(line, "}\n");
 }
 
-/* Makes the line that is read from `at` on; it may have gone with an earlier server, half read. False: there is
- * no memory. */
-static bool hold_line(struct daemon *daemon, struct hold *hold, size_t *at)
+/* Writes the line of a hold. With the option `read` there is none unless the hold is known to last. */
+static void line_write(const struct daemon *daemon, const struct hold *hold, struct text *line)
 {
 	const struct view view = daemon_view(daemon);
+	const struct inode *inode = inode_find(&daemon->inodes, hold_inode(hold));
+	const bool holds = host_holds(&daemon->host, hold->id);
+	struct spec spec;
+
+	if (!inode || daemon_spec(daemon, INODE_LOCKS, inode->text, &spec) != OK)
+		spec = (struct spec){};
+	if (spec_reads_words(&spec)) {
+		if (holds)
+			view_words(&view, hold->id, &spec, line);
+	} else if (holds != engine_holds(view.engine, hold->id) ||
+		!view_hold(&view, hold->id, line)) {
+		line_make(hold, spec.names, holds, line);
+	}
+}
+
+/* Makes the line that is read from `at` on; it may have gone with an earlier server, half read. Returns 0 or an errno. */
+static int hold_line(struct daemon *daemon, struct hold *hold, size_t *at)
+{
 	struct text *line = &hold->more->line;
 
 	if (*at > 0 && line->len > 0)
-		return true;
+		return 0;
 	line->len = 0;
-	if (host_holds(&daemon->host, hold->id) != engine_holds(view.engine, hold->id) ||
-		!view_hold(&view, hold->id, line))
-		line_make(daemon, hold, line);
+	line_write(daemon, hold, line);
 	if (line->failed) {
 		text_finish(line);
-		return false;
+		return ENOMEM;
 	}
 	if (*at > 0 && (*at > line->len || *at == hold->handle.file->skipped)) /* all was read */
 		*at = line->len;
-	return true;
+	return line->len > 0 ? 0 : ESTALE;
 }
 
 static void hold_read(struct daemon *daemon, struct handle *handle, fuse_req_t req, size_t size,
@@ -290,10 +301,11 @@ static void hold_read(struct daemon *daemon, struct handle *handle, fuse_req_t r
 	struct hold_more *more = hold_more(hold);
 	const int32_t reader = request_pid(req);
 	size_t at = hold_place(daemon, hold, offset, reader);
+	const int error = more ? hold_line(daemon, hold, &at) : ENOMEM;
 
 	(void)flags;
-	if (!more || !hold_line(daemon, hold, &at)) {
-		fuse_reply_err(req, ENOMEM);
+	if (error) {
+		refuse_inode(req, error, DEED_OPEN, hold_inode(hold));
 		return;
 	}
 	size_t left = more->line.len - at;

@@ -29,6 +29,7 @@ struct lease_file {
 	/* True if the spec has the option `reenter`, and the opener already had the lease before this open. */
 	bool reenters;
 	bool readable;
+	bool words;   /* true if `line` is what the option `read` asks for */
 	bool unshown; /* true if a new server has not had the cluster's state to write `line` from */
 	/* The text that a read returns, which describes the lease as it was at the open. */
 	struct text line;

@@ -22,7 +22,7 @@ no() {
 same "nothing was refused" "" "$(cat "$M/why")"
 
 # Each shell says "Invalid argument" or less.
-options="options are ttl, timeout, try, shared, slots, take, owner, frozen, ignore, bind, every, retry, overdue, latest, idle, reason"
+options="options are ttl, timeout, try, shared, slots, take, owner, frozen, ignore, bind, every, retry, overdue, latest, idle, reason, read"
 for shell in bash dash zsh fish 'busybox sh'; do
 	command -v "${shell% *}" >/dev/null || continue
 	# shellcheck disable=SC2086,SC2016
