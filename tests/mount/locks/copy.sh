@@ -9,7 +9,7 @@ lokt_start
 echo 10m >"$M/leases/leased"
 echo 1h >"$M/freezes/frozen"
 : >"$M/leases/watched@overdue=1h"
-files=(README status.json jobs.json jobs/watched metrics audit.jsonl leases/leased freezes/frozen status/leased.json status/unused.json)
+files=(README status.json status.txt status/leased jobs.json jobs.txt jobs/watched metrics audit.jsonl leases/leased freezes/frozen status/leased.json status/unused.json)
 
 cat >"$T/copy.py" <<'EOF'
 import mmap, os, sys
@@ -61,7 +61,7 @@ done
 for file in "${files[@]}"; do
 	same "the number of $file" "$(stat -c %i "$M/$file")" "$(stat -c %i "$M/$file")"
 	size=$(stat -c %s "$M/$file")
-	[ "$size" -gt 50 ] || fail "the size of $file: $size"
+	[[ $file = *.txt && $size = 1 ]] || [ "$size" -gt 50 ] || fail "the size of $file: $size"
 done
 
 # The text goes with the server. What was open then is refused to sendfile(2), and read(2) starts a fresh one.

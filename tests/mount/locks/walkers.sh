@@ -39,6 +39,8 @@ if command -v rg >/dev/null; then
 fi
 check "tar sees no file change that does not" tar -cf "$T/copy.tar" -C "$M" --exclude=locks .
 check "tar" jq -e '.locks[0].name == "held"' <(tar -xOf "$T/copy.tar" ./status.json)
+same "tar stores a table" held "$(tar -xOf "$T/copy.tar" ./status.txt | awk 'NR == 2 { print $1 }')"
+same "cp copies it" held "$(awk 'NR == 2 { print $1 }' "$T/copy/status.txt")"
 same "nothing was asked for" "$before" "$(count true)"
 
 # Whoever names a lock gets it, for writing with O_NOFOLLOW too.
