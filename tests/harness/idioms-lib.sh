@@ -38,8 +38,8 @@ lib_statements() {
 			[[ $text != *leases/* || $text = *'rm '* ]] && bash -n <<<"$text" 2>/dev/null || continue
 		fi
 		# Two recipes take no lock of Lokt's: the question of who leads, and the job that frees a full disk.
-		# The way back to the last release has no job either, and going-back.sh runs it.
-		[[ ! $text =~ $lib_acquires || $text =~ exists\ scheduler|/run/free-disk|lokt\.options ]] || idiom_add "$1" "$text"
+		# The way back to the last release has no job either, and going-back.sh runs it. Nor has a reservation by hand.
+		[[ ! $text =~ $lib_acquires || $text =~ exists\ scheduler|/run/free-disk|lokt\.options|2h\ demo ]] || idiom_add "$1" "$text"
 		text=
 	done
 }

@@ -53,7 +53,7 @@ for ((i = 0; i < 5; i++)); do
 	later[i]=$!
 done
 all "${later[@]}"
-same "they say who is at work" 5 "$(grep -l '"state":"held"' "$T"/out.[0-4] | wc -l)"
+same "they say who is at work" 5 "$(grep -l '^backup held ' "$T"/out.[0-4] | wc -l)"
 : >"$T/job.end"
 all $first
 rm "$T/job.end"

@@ -52,8 +52,9 @@ def matches(wanted, got):
 
 
 class Shell:
-    def __init__(self, launcher, folder, ignored):
+    def __init__(self, launcher, program, folder, ignored):
         self.ignored = ignored
+        self.interpreters = INTERPRETERS | ({"sh": f"{program} -c", "crontab": f"{program} -c"} if program else {})
         os.chmod(folder, 0o755)
         self.screen, self.ran, self.codes, self.gate = (Path(folder, name) for name in ("screen", "ran", "codes", "gate"))
         os.mkfifo(self.gate)
@@ -66,7 +67,8 @@ class Shell:
         self.environment = dict(os.environ, RAN=str(self.ran))
         # The shell leads a session, as in a terminal. The file `why` needs one that the daemon can see.
         with self.screen.open("a") as screen:
-            self.process = subprocess.Popen(["env", "--default-signal", *launcher, "bash"], env=self.environment, bufsize=0,
+            self.process = subprocess.Popen(["env", "--default-signal", *launcher, *(program or "bash").split()],
+                                            env=self.environment, bufsize=0,
                                             stdin=subprocess.PIPE, stdout=screen, stderr=screen, start_new_session=True)
 
     def shown(self):
@@ -119,7 +121,7 @@ class Shell:
         if text.startswith("sudo "):
             code = self.sudo(text)
         else:
-            self.type(f"{INTERPRETERS[language]} {shlex.quote(text)} </dev/null")
+            self.type(f"{self.interpreters[language]} {shlex.quote(text)} </dev/null")
             code = self.code()
         if code or "lokt: " in self.shown():
             self.fail(f"it complains or fails, and exits with {code}")
@@ -191,6 +193,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("page", type=Path)
     parser.add_argument("--launcher", type=shlex.split, default=[], help="starts the shell, for instance as another user")
+    parser.add_argument("--shell", help="runs all commands, in place of bash and cron's sh")
     parser.add_argument("--replace", nargs=2, action="append", default=[], metavar=("REGEX", "TEXT"), help="in the page")
     parser.add_argument("--skip", action="append", default=[], metavar="REGEX", help="commands that are not run")
     parser.add_argument("--ignore", default="(?!)", metavar="REGEX", help="the start of printed lines that do not count")
@@ -205,7 +208,7 @@ def main():
         Path(job).chmod(0o755)
     count = 0
     with tempfile.TemporaryDirectory() as folder:
-        shell = Shell(args.launcher, folder, args.ignore)
+        shell = Shell(args.launcher, args.shell, folder, args.ignore)
         for language, text in blocks:
             for command, wanted in steps(language, text):
                 count += 1

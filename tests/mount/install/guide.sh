@@ -4,7 +4,7 @@
 # harness/helpers/transcript.py has the rules. readme.sh and root-install.sh run tools/install and lokt cron, and first-day.sh the timer.
 # guide-lock-files.sh protects and clears the mount point, guide-ssh.sh runs the line for ssh, and whenever.sh the Ruby.
 # named-guide.sh runs the fixture for pytest, and the jobs for test boards. queue.sh cancels and advances real waiters.
-# guide-ci-steps.sh runs the pipeline.
+# guide-ci-steps.sh runs the pipeline, and guide-files.sh the chapter without lokt.
 . "$(dirname "$0")/../../harness/lib.sh" || exit 1
 . "$lib_tree/tests/harness/others.sh" || exit 1
 
@@ -12,7 +12,7 @@ need python3 flock hostname
 # lokt-jobs(7) and lokt-cron(7) are typed at the place where the guide refers to them.
 guide=$T/guide.md
 cat "$lib_tree"/tools/docs/lokt-{jobs,cron}.7.md >"$T/inserted.md"
-sed "/^## A watched cron job/r $T/inserted.md" "$lib_tree/tools/docs/README.md" >"$guide"
+sed "/^## With cat and echo alone/,/^## A watched/{/^## A watched/!d}; /^## A watched cron job/r $T/inserted.md" "$lib_tree/tools/docs/README.md" >"$guide"
 # A job in the background is a stand-in, so that no check depends on the time. boot.sh tests --boot.
 # The crontab's line runs too, so the board has one more run of the backup.
 rules=(--skip '^ssh |^job_type |tools/install|systemctl --user|runs-on|here\b|crontab -l|/etc/cron.d|d=DIR|/stray|import pytest|--cancel 1316|--first 1342|guard board' --replace 'date \+\\%u' 'echo 7' --replace /srv/ "$T/srv/" --replace 'sleep 10 &' './work.sh &'

@@ -34,8 +34,8 @@ idiom_add tools/docs/lokt.5.md "($(sed 1d <<<"${lease/'echo 10m >$my'/$options}"
 idioms=("${idioms[@]/#lokt guard gpu -- /lokt guard card -- }")
 idioms=("${idioms[@]/LOKT_SLOT_gpu/LOKT_SLOT_card}")
 
-# Only the README and lokt(5) show a lease without a label, and in no recipe for a job.
-same "leases without a label" $'README.md\ntools/docs/lokt.5.md' \
+# Only these show a lease without a label, as a reservation by hand and in no recipe for a job.
+same "leases without a label" $'README.md\nfs/files/views/readme.txt\ntools/docs/README.md\ntools/docs/lokt.5.md' \
 	"$(grep -lP '[^>]> *[^ >]*leases/(?!\S*owner=)' "${pages[@]}" fs/files/views/readme.txt examples/*.sh | sort)"
 
 # An interactive zsh has no comments. Their words become arguments, and a ; or > in them takes effect.

@@ -24,50 +24,54 @@ typed() {
 	env -C "$M" PATH="$T/bin:$PATH" sh -c "$lines"$'\n'"${2-}"
 }
 
-# is FILTER VALUE: the README's look at the lock shows this.
-is() {
-	[ "$(typed status.json | jq -r ".locks[0] | $1")" = "$2" ]
+# shows PATTERN: the README's look at the mount has such a line.
+shows() {
+	typed status.txt >said
+	grep -qE "$1" said
 }
 
-# soon FILTER VALUE: waits for that.
+# soon PATTERN: waits for that.
 soon() {
-	wait_until 10 is "$@" || fail "$1 is not $2: $(<"$M/status/db.json")"
+	wait_until 10 shows "$1" || fail "no line matches $1: $(<said)"
 }
 
-# Two scripts exclude each other, and the second one renews.
+# Two scripts exclude each other. A freeze refuses the next, and leaves the holder alone.
 typed 'locks/db$' &
 first=$!
-soon .state held
-typed renew &
+soon '^db +held '
+typed 'locks/db$' &
 second=$!
-soon '.waiters | length' 1
-check "the reason" grep '^leases/db@owner=me-.*: db is held by ' <(typed my 'cat why' 2>&1)
+soon '^db +waiting '
 echo >gate
 wait $first || fail "the first script fails"
-soon .holder.ttl_ms 60000
-echo >gate
-soon .holder.renewals 1
+wait_until 10 eval '! shows waiting' || fail "the second script does not get its turn"
+check "a freeze" typed '>freezes'
+check "the reason" grep '^locks/db: db is frozen by .*repairs' <(typed 'locks/db$' 'cat why' 2>&1)
+soon '^db +held '
+
+# The break takes the token that the table shows, and the job keeps running.
+token=$(awk '$2 == "held" { print $6 }' said)
+line=$(grep '^  rm locks' "$M/README" | tee -a typed)
+check "a break" env -C "$M" sh -c "${line/token=7/token=$token}"
+refute "the broken lock is held" shows held
 echo >gate
 wait $second || fail "the second script fails"
-soon . null
 
-# A lease is kept through a freeze, and released.
-typed my &
-third=$!
-soon .holder.ttl_ms 600000
-check "a freeze" typed '>freezes'
-check "the holder keeps the lock" test -e "$M/leases/db"
+typed overdue &
+soon '^backup +new +no '
 echo >gate
-wait $third || fail "the script with the lease fails"
-refute "a frozen lock is granted" bash -c "echo 1m >'$M/leases/db'"
-check "the reason" grep '^leases/db: db is frozen by ' <(typed why)
-check "the thaw" typed 'rm freezes'
-soon . null
+wait $!
+soon '^backup +ok +no '
 
-typed audit >log &
-reader=$!
+typed read=slot &
+soon '^testdb +held .* 0 '
+echo >gate
+wait $! || fail "the script in the pool fails"
+
+check "a reservation" typed leases
+soon '^staging +held .* lease .* 1h59m +demo$'
+
+typed recent.txt >log &
 check "a later event" bash -c "echo 1m >'$M/leases/later'"
-wait_until 10 grep -q '"name":"later"' log || fail "the log is not followed: $(<log)"
+wait_until 10 grep -qE 'acquire +later ' log || fail "the events are not followed: $(<log)"
 same "lines that were not run" "" "$(grep '^ ' "$M/README" | grep -vxFf typed)"
-lokt_stop
-wait $reader || :
