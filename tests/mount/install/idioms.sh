@@ -306,16 +306,16 @@ same "the idioms of each file" "$(
 		3 examples/deploy.sh
 		1 examples/leader.md
 		3 fs/files/views/readme.txt
-		23 tools/docs/README.md
+		27 tools/docs/README.md
 		2 tools/docs/lokt-cluster.7.md
 		6 tools/docs/lokt-cron.7.md
 		1 tools/docs/lokt-guard.7.md
 		15 tools/docs/lokt-jobs.7.md
 		6 tools/docs/lokt.1.md
-		20 tools/docs/lokt.5.md
+		21 tools/docs/lokt.5.md
 	END
 )" "$(printf '%s\n' "${origins[@]}" | sort | uniq -c | sed 's/^ *//')"
-same "those that take something, and those with files alone" "83 30" "${#takers[@]} $alone"
+same "those that take something, and those with files alone" "88 35" "${#takers[@]} $alone"
 
 # ---- refusals, and the end of the mount ----
 
