@@ -5,8 +5,7 @@
 #include <stdbool.h>
 
 #include "client/view/view.h"
-
-#define EVENT_TEXT 1536 /* room for event_spell() */
+#include "core/base/log_words.h"
 
 /* Whether the event is about the lock `name`, alone or in a group. */
 bool event_concerns(const struct event *event, const char *name);
@@ -17,8 +16,8 @@ bool event_path_is(const char *spelling, const char *name);
 /* Whether such an event ends a hold. */
 bool event_ends(const char *kind);
 
-/* All but its time and kind: "deploy  ada  pid 4123  token 91  waited 12 ms". */
-void event_spell(char out[EVENT_TEXT], const struct event *event);
+/* Does what log_words_spell() does, but with the names of users, and the cycle of a deadlock. */
+void event_spell(char out[ENTRY_TEXT], const struct event *event);
 
 /* Returns true if the event is shown in red: a holder is killed, a job reports a failure, or the event is a break. A break
  * is the forced end or the expiry of a hold, the forced end of a cooldown, or a corrupt log. */
@@ -26,8 +25,5 @@ bool event_is_red(const struct event *event);
 
 /* The escape sequence for the colour of an event; "" for none. */
 const char *event_colour(const struct event *event);
-
-/* Returns words for the reasons "declared" and "slots", which no wait can overcome. Returns NULL for any other reason. */
-const char *refusal_of_terms(const char *reason);
 
 #endif

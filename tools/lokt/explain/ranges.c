@@ -5,26 +5,16 @@
 
 #include "base/str.h"
 #include "client/view/view.h"
+#include "core/base/log_words.h"
 
 #define SHOWN 3
 
-/* Formats a byte offset. An offset from 2^53 on may be rounded, so it is written with an exponent and does not look
- * exact. */
-static const char *offset_text(double offset)
+static const char *range_text(const struct byte_range *range)
 {
-	return str(offset < 0x1p53 ? "%.0f" : "%.6g", offset);
-}
+	char text[RANGE_TEXT];
 
-const char *range_text(const struct byte_range *range)
-{
-	const double start = range->start, last = range->end;
-	const double first = start < 0 ? 0 : start;
-
-	if (start < 0 && last < 0)
-		return "";
-	if (first == last && last < 0x1p53)
-		return str("byte %s", offset_text(first));
-	return str("bytes %s-%s", offset_text(first), last < 0 ? "end" : offset_text(last));
+	byte_range_spell(text, range->start, range->end);
+	return str("%s", text);
 }
 
 const char *ranges_text(const struct party *claim)

@@ -4,10 +4,6 @@
 
 #include "client/view/view.h"
 
-/* Describes a byte range: "byte 7", "bytes 10-19" or "bytes 10-end". Returns "" if both
- * offsets are missing. */
-const char *range_text(const struct byte_range *range);
-
 /* Describes the byte ranges of a holder or waiter: "bytes 0-9 and byte 20 (shared)". It lists up to three ranges and counts
  * the rest. A range's mode is shown only if it differs from the mode of `claim`. Returns "" for a lock on a whole file. */
 const char *ranges_text(const struct party *claim);

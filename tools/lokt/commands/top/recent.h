@@ -9,7 +9,7 @@
 #define RECENT_ROOM 128
 
 struct happened {
-	char time[9], kind[16], text[EVENT_TEXT];
+	char time[9], kind[16], text[ENTRY_TEXT];
 	bool red;
 };
 
