@@ -28,6 +28,7 @@ static const struct fixed {
 	{INODE_IGNORE, ".ignore"},
 	{INODE_STATUS_TXT, "status.txt"},
 	{INODE_JOBS_TXT, "jobs.txt"},
+	{INODE_RECENT_TXT, "recent.txt"},
 };
 
 #define FIXED (sizeof(fixed) / sizeof(fixed[0]))

@@ -321,6 +321,23 @@ def following():
         os.close(fd)
 
 
+def tables():
+    with held("a@overdue=1h"):
+        assert b" held " in read("status.txt")
+        assert b" held " in read("status", "a")
+        assert read("jobs.txt").endswith(b"\n")
+
+
+def recent():
+    """An fstat that has no memory adds nothing, and the next one adds it all."""
+    with open(path("recent.txt"), "rb", buffering=0) as file:
+        file.read()
+        with held("a"):
+            os.fstat(file.fileno())
+            os.fstat(file.fileno())
+            assert file.read().count(b" acquire ") == 1
+
+
 def survived():
     """The server is killed, and what starts the next one has little memory. It may take several."""
     def wait(say):
@@ -339,7 +356,7 @@ def survived():
 
 
 DEEDS = [exclusive, waiting, interrupted, together, bound, expiring, timeout, deadlock, broken, leases,
-         freezes, jobs, looking, following, survived]
+         freezes, jobs, looking, following, tables, recent, survived]
 
 
 ENOUGH = {survived: 120}  # a start and the first lines of the log: there are more the longer that is

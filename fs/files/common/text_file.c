@@ -62,17 +62,14 @@ void text_file_open(struct daemon *daemon, fuse_req_t req, struct text_file *fil
 	process_put(process);
 }
 
-void text_file_revive(
-	struct daemon *daemon, const struct handle_type *type, struct carry_file *kept)
+void text_file_resume(struct daemon *daemon, struct text_file *file, const struct handle_type *type,
+	struct carry_file *kept, uint64_t len)
 {
-	struct text_file *file = calloc(1, sizeof(*file));
 	struct event event = {.kind = EVENT_READMIT,
 		.limit = LIMIT_VIEWS,
-		.amount = text_kib(kept->len),
+		.amount = text_kib(len),
 		.who.uid = kept->uid};
 
-	if (!file)
-		server_restart();
 	handle_init(&file->handle, type);
 	file->kind = kept->kind;
 	file->inode = kept->inode;
@@ -82,6 +79,16 @@ void text_file_revive(
 	handle_revive(&file->handle, kept);
 	size_revived(daemon, &file->handle, kept->len);
 	host_step(&daemon->host, &event);
+}
+
+void text_file_revive(
+	struct daemon *daemon, const struct handle_type *type, struct carry_file *kept)
+{
+	struct text_file *file = calloc(1, sizeof(*file));
+
+	if (!file)
+		server_restart();
+	text_file_resume(daemon, file, type, kept, kept->len);
 }
 
 bool text_file_ready(struct text_file *file, fuse_req_t req, off_t offset,
@@ -120,10 +127,9 @@ static void charging_done(struct daemon *daemon, struct request *request, enum e
 
 static const struct request_type charging_type = {.done = charging_done};
 
-/* Charges the opener for `kib` in place of the earlier amount. Returns OK, ERR_LIMIT or ERR_NO_MEMORY. */
-static enum err charge_set(
-	struct daemon *daemon, fuse_req_t req, struct text_file *file, uint32_t kib)
+enum err text_file_charge(struct daemon *daemon, fuse_req_t req, struct text_file *file)
 {
+	const uint32_t kib = text_kib(file->text.len);
 	struct charging charging = {.err = OK};
 	struct event event = {.kind = EVENT_DISMISS,
 		.limit = LIMIT_VIEWS,
@@ -154,8 +160,7 @@ bool text_file_renew(struct daemon *daemon, fuse_req_t req, struct text_file *fi
 	text_finish(&file->text);
 	file->stale = false;
 	render(daemon, file);
-	err = file->text.failed ? ERR_NO_MEMORY
-				: charge_set(daemon, req, file, text_kib(file->text.len));
+	err = file->text.failed ? ERR_NO_MEMORY : text_file_charge(daemon, req, file);
 	if (err != OK) {
 		text_finish(&file->text);
 		refuse_inode(req, errno_of(err), DEED_OPEN, file->inode);

@@ -36,6 +36,13 @@ bool text_file_renew(struct daemon *daemon, fuse_req_t req, struct text_file *fi
 void text_file_revive(
 	struct daemon *daemon, const struct handle_type *type, struct carry_file *kept);
 
+/* Does the same in a zeroed `file` of the caller's, and charges the opener for `len` bytes. */
+void text_file_resume(struct daemon *daemon, struct text_file *file, const struct handle_type *type,
+	struct carry_file *kept, uint64_t len);
+
+/* Charges the opener for the present text in place of the earlier one. Returns OK, ERR_LIMIT or ERR_NO_MEMORY. */
+enum err text_file_charge(struct daemon *daemon, fuse_req_t req, struct text_file *file);
+
 /* Gives back what the opener was charged. The file is then free()d. */
 void text_file_close(struct daemon *daemon, struct text_file *file);
 

@@ -63,6 +63,9 @@ check "readers get the new lines" answers sh -c 'tail -n 4 a/audit.jsonl | grep 
 "$LOKTFS" --upgrade "$T/a" >upgraded 2>&1 {frozen}>&- &
 upgrade=$!
 check "the stall is shown" wait_until 10 stall_is true
+answers sh -c 'cat a/recent.txt >recent' || fail "recent.txt waits for the disk"
+same "it lacks the old lines, and says so" missed "$(awk 'NR == 1 { print $2 }' recent)"
+check "it has the new ones" grep -qE 'acquire +second ' recent
 cat a/audit.jsonl >old-lines {frozen}>&- &
 reader=$!
 answers sh -c '"$LOKT" doctor >said; true' || fail "doctor waits for the disk"

@@ -9,7 +9,7 @@ lokt_start
 echo 10m >"$M/leases/leased"
 echo 1h >"$M/freezes/frozen"
 : >"$M/leases/watched@overdue=1h"
-files=(README status.json status.txt status/leased jobs.json jobs.txt jobs/watched metrics audit.jsonl leases/leased freezes/frozen status/leased.json status/unused.json)
+files=(README status.json status.txt status/leased jobs.json jobs.txt recent.txt jobs/watched metrics audit.jsonl leases/leased freezes/frozen status/leased.json status/unused.json)
 
 cat >"$T/copy.py" <<'EOF'
 import mmap, os, sys

@@ -6,7 +6,7 @@
 lokt_start
 
 same "a mount that nobody uses lists nothing" "" "$(ls -A "$L")"
-same "the root" "README, audit.jsonl, declared, files, freezes, jobs, jobs.json, jobs.txt, leases, locks, metrics, renew, run, status, status.json, status.txt, why" \
+same "the root" "README, audit.jsonl, declared, files, freezes, jobs, jobs.json, jobs.txt, leases, locks, metrics, recent.txt, renew, run, status, status.json, status.txt, why" \
 	"$(ls -m -w 0 "$M")"
 
 for spec in x x@try x@shared x@slots=3 x+y x@ttl=1s,timeout=2s,owner=me,bind=pid; do

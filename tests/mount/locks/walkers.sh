@@ -10,7 +10,7 @@ queue waiter held
 before=$(count true)
 
 same "the root lists no file that never ends" \
-	"README, audit.jsonl, declared, files, freezes, jobs, jobs.json, jobs.txt, leases, locks, metrics, renew, run, status, status.json, status.txt, why" "$(ls -m -w 0 "$M")"
+	"README, audit.jsonl, declared, files, freezes, jobs, jobs.json, jobs.txt, leases, locks, metrics, recent.txt, renew, run, status, status.json, status.txt, why" "$(ls -m -w 0 "$M")"
 check "which is there by its name" test -r "$M/audit"
 same "renew reads as empty" "" "$(cat "$M/renew")"
 
