@@ -19,6 +19,7 @@
 #include "tree.h"
 #include "trouble.h"
 #include "vdisk.h"
+#include "views.h"
 
 static uint32_t below(uint32_t n)
 {
@@ -124,6 +125,8 @@ static void act_use(struct process *process, struct thread *thread)
 		process_close(process, fd);
 	else if (file->place == AT_LOCKS && specs_are_for_pools() && below(3))
 		thread_write(process, thread, fd, outcomes[below(3)]);
+	else if (file_is_view(file))
+		views_continue(process, thread);
 	else if (in_tree(file->place))
 		tree_use(process, thread, fd);
 	else if (file->place == AT_ROOT && below(3) && !file->read_by)
@@ -274,9 +277,9 @@ static void act_call(void)
 		begins();
 	else if (sibling_busy(process, thread))
 		act_beside(process, thread);
-	else if (labels_act(process, thread) || trouble_act(process, thread) ||
-		records_act(process, thread) || named_act(process, thread) ||
-		fair_act(process, thread))
+	else if (views_act(process, thread) || labels_act(process, thread) ||
+		trouble_act(process, thread) || records_act(process, thread) ||
+		named_act(process, thread) || fair_act(process, thread))
 		return;
 	else if (tree_is_busy() && below(2))
 		tree_act(process, thread);

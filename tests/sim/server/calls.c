@@ -13,6 +13,7 @@
 #include "story.h"
 #include "tree.h"
 #include "trouble.h"
+#include "views.h"
 
 static const char *const dir_names[PLACES] = {[AT_LOCKS] = "locks",
 	[AT_LEASES] = "leases",
@@ -155,15 +156,28 @@ static void use(struct process *process, struct thread *thread, enum op op, int 
 void thread_read(struct process *process, struct thread *thread, int fd, bool wait)
 {
 	const struct file *file = process->fds[fd];
+	const uint32_t usual = file_is_view(file) ? 100 << file->fh % 4 : 4096;
 	const struct fuse_read_in in = {.fh = file->fh,
-		.offset = file->place == AT_ROOT ? file->offset : 0,
-		.size = file_has_jobs(file) ? 65536 : 4096,
+		.offset = file->place == AT_ROOT || file_is_view(file) ? file->offset : 0,
+		.size = file_has_jobs(file) ? 65536 : usual,
+		.lock_owner = file_is_view(file), /* as for read(2); see fact 21 of fs/FUSE.md */
 		.flags = (uint32_t)(file->flags | (wait ? 0 : O_NONBLOCK))};
 
 	say("%d: reads %s", process->pid, file->text);
 	use(process, thread, OP_READ, fd);
 	thread->file->read_by = thread;
 	ask(process, thread, FUSE_READ, file->node, &in, sizeof(in));
+}
+
+void thread_stat(struct process *process, struct thread *thread, int fd)
+{
+	const struct fuse_getattr_in in = {0};
+
+	say("%d: calls fstat on %s", process->pid, process->fds[fd]->text);
+	use(process, thread, OP_STAT, fd);
+	thread->file->read_by = thread;
+	thread->file->asked_seq = world->judge.seq;
+	ask(process, thread, FUSE_GETATTR, thread->file->node, &in, sizeof(in));
 }
 
 void thread_write(struct process *process, struct thread *thread, int fd, const char *text)
@@ -314,7 +328,7 @@ void thread_answered(struct request *request, int err, const char *data, size_t 
 		tree_answered(process, thread, err, data, len);
 		return;
 	}
-	if (thread->op == OP_READ)
+	if (thread->op == OP_READ || thread->op == OP_STAT)
 		thread->file->read_by = NULL;
 	if (request->opcode == FUSE_LOOKUP) {
 		if (err == 0)
@@ -340,4 +354,5 @@ void thread_answered(struct request *request, int err, const char *data, size_t 
 	thread_idle(process, thread);
 	records_continue(process, thread);
 	trouble_continue(process, thread);
+	views_continue(process, thread);
 }

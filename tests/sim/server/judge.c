@@ -14,6 +14,7 @@
 #include "records.h"
 #include "story.h"
 #include "trouble.h"
+#include "views.h"
 #include "vdisk.h"
 
 /* And more, if the server did not come to it, in which who was interrupted gets his place back. */
@@ -405,7 +406,7 @@ void judge_answered(struct process *process, struct thread *thread, const struct
 		declared_answered(process, thread, err);
 		return;
 	}
-	if (trouble_answered(process, thread, err))
+	if (trouble_answered(process, thread, err) || views_answered(thread, err, data, len))
 		return;
 	if (thread->op == OP_OPEN && request && request->waits && err) {
 		wait_failed(process, thread, request, err);

@@ -59,6 +59,8 @@ static void line_read(const char *line, size_t len, uint64_t end, bool gap)
 	if (entry.seq < LINES) {
 		world->lines[entry.seq].end = end;
 		world->lines[entry.seq].alarm_ns = 0;
+		world->lines[entry.seq].pid = entry.pid;
+		strcpy(world->lines[entry.seq].event, entry.event);
 		strcpy(world->lines[entry.seq].h, entry.h);
 	}
 	world->lines_seen++;

@@ -23,6 +23,7 @@ const char *opcode_word(uint32_t opcode)
 	switch (opcode) {
 	case FUSE_LOOKUP: return "LOOKUP";
 	case FUSE_FORGET: return "FORGET";
+	case FUSE_GETATTR: return "GETATTR";
 	case FUSE_SETATTR: return "SETATTR";
 	case FUSE_UNLINK: return "UNLINK";
 	case FUSE_OPEN: return "OPEN";

@@ -37,7 +37,7 @@ sim_sources = files(
   'kernel.c', 'life.c', 'memory.c', 'people.c', 'run.c', 'schedule.c', 'shrink.c', 'sim.c', 'specs.c', 'state.c',
   'stores.c', 'story.c', 'tree.c', 'vcalls.c', 'vdisk.c', 'vlook.c', 'vmount.c', 'vprocess.c', 'vsystem.c', 'vthread.c',
 )
-sim_sources += files('named.c', 'judge_named.c', 'fair.c', 'judge_fair.c')
+sim_sources += files('named.c', 'judge_named.c', 'fair.c', 'judge_fair.c', 'views.c')
 sim_sources += files('fold.c', 'fold_json.c', 'judge_records.c', 'records.c', 'judge_label.c', 'labels.c', 'judge_trouble.c', 'trouble.c')
 lokt_sim = executable('lokt-sim', sim_sources, link_with: sim_daemon, link_whole: core_checked, link_args: sim_calls,
   dependencies: [core, fuse, crypto], override_options: 'b_lto=false', build_by_default: sim_plain)
@@ -47,14 +47,14 @@ if sim_plain
   sim_planted = []
   foreach source : ['../../../fs/log/journal.c', '../../../core/rules/jobs.c', '../../../core/rules/named_queue.c',
       '../../../core/rules/fair.c', '../../../core/rules/place.c', '../../../core/engine.c', '../../../core/rules/arrival.c',
-      '../../../core/state/named.c', '../../../fs/orphans/orphan_scan.c', '../../../fs/files/locks/hold_file.c',
+      '../../../core/state/named.c', '../../../fs/orphans/orphan_scan.c', '../../../fs/files/views/recent_file.c', '../../../fs/files/locks/hold_file.c',
       '../../../fs/system/proc/process.c']
     sim_planted += custom_target(input: source, output: 'planted_' + import('fs').name(source),
       command: [sim_plant, 'write', '@OUTDIR@', '@INPUT@'], depend_files: ['plant.py', '../../harness/helpers/planting.py'])
   endforeach
   # The linker takes from the library only what the planted copy does not define.
   lokt_sim_planted = executable('lokt-sim-planted', sim_planted, objects: lokt_sim.extract_objects(sim_sources),
-    include_directories: include_directories('../../../core', '../../../fs/log', '../../../core/rules', '../../../core/state', '../../../fs/orphans',
+    include_directories: include_directories('../../../core', '../../../fs/log', '../../../core/rules', '../../../core/state', '../../../fs/orphans', '../../../fs/files/views',
       '../../../fs/files/locks', '../../../fs/system/proc'),
     implicit_include_directories: false,
     link_with: sim_daemon, link_args: sim_calls, dependencies: [core, fuse, crypto], override_options: 'b_lto=false')
@@ -71,7 +71,7 @@ if sim_plain
       48151623400353, 48151623400677, 48151623400765, 612290000641, 95039286200597, 77120453100164, 88120000216,
       98764999601325, 98764999602026, 98764999603017, 98764999606932, 7095087604437, 85402384702701, 85402384704742,
       53505145300877, 53505145301980, 53505145302416, 104775930401199, 29091774400348, 1022, 1118, 1270, 1366, 1625, 166119, 20826068,
-      7700128, 7700274, 913370229, 913370266, 913370312, 20826058]
+      7700128, 7700274, 913370229, 913370266, 913370312, 20826058, 212]
     test('sim-@0@'.format(seed), lokt_sim, args: ['--seeds', '@0@-@0@'.format(seed), '--jobs', '1'], suite: ['proof', 'background'],
       timeout: limit)
   endforeach

@@ -30,6 +30,7 @@ void process_end_by(struct process *process, int signal);
 void thread_open(struct process *process, struct thread *thread, enum place place, const char *text,
 	int flags);
 void thread_read(struct process *process, struct thread *thread, int fd, bool wait);
+void thread_stat(struct process *process, struct thread *thread, int fd);
 void thread_write(struct process *process, struct thread *thread, int fd, const char *text);
 void thread_poll(struct process *process, struct thread *thread, int fd);
 void thread_unlink(

@@ -15,6 +15,7 @@
 #include "people.h"
 #include "records.h"
 #include "story.h"
+#include "views.h"
 
 #define FILL_STEP 3
 #define NO_RENAMES_STEP 80
@@ -80,6 +81,7 @@ const char *schedule_options(void)
 	strcat(options, dice_once(&dice, 2) || renames_fail() ? ",audit_max=32K" : "");
 	strcat(options, dice_once(&dice, 8) ? ",max_holds=3,max_waiters=3" : "");
 	strcat(options, records_options());
+	strcat(options, views_options());
 	return options;
 }
 

@@ -19,6 +19,7 @@
  *	people, calls     processes with threads and descriptors, and the requests that their calls become
  *	tree              their calls in run/ and files/
  *	fair              fair names, and the waiters that root steers
+ *	views             readers of the tables, followers of recent.txt, and their judge
  *	named             pools with named slots, and what root does to them
  *	records, fold     their watches and forgets, and the records of jobs that follow from a log
  *	kernel, files     FUSE as the kernel speaks it: queues, interrupts, FORGET, FLUSH, RELEASE, poll wake-ups, RESEND
@@ -56,6 +57,8 @@
  * - Answers: every request is answered once. A grant, renewal, lease or freeze is logged before it is answered, and the
  *   answer agrees with the log. Leases, freezes and cooldowns are synced before they are answered, and survive a power
  *   failure. EAGAIN, EEXIST, EBUSY, ETIMEDOUT, ECANCELED, EINTR and EIO have a reason.
+ * - Views: a table is whole, or fails with ESTALE after a crash. A follower of recent.txt sees each line once and in order,
+ *   also at max_views, until the log has lost lines and it is told so.
  * - run/ and files/: the log gives a name to one file at a time, and a look-up finds that file. A change that was answered
  *   is in the log, once. Reads return what was written, and after a power failure what was synced. */
 #include <stdio.h>
