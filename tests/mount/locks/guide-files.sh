@@ -10,7 +10,7 @@ stuck="\$ ( ./deploy.sh; exit ) 9>$L/deploy &"
 # The reader takes pids and tokens from the table. The rules start the job that is stuck, twice, and look its numbers up.
 rules=(--skip '^sudo |^loktfs ' --ignore '.*Terminated' --replace /srv/ "$T/srv/" --replace /mnt/lokt "$M"
 	--replace '(?m)^bash: .*' '…busy' --replace '(?m)^(\w+ +(held|ok +no) +)ada +1000 +' "\\1$(id -un)… $UID "
-	--replace '\b(2211 1|3105 5|lease 4) +- +\w[\w.]+' '… - …' --replace '5h2m.*57m' '…' --replace 2h59m '…h…m'
+	--replace '\b(2211 1|3105 5|lease 4) +- +\w[\w.]+' '… - …' --replace '5h2m.*57m' '…' --replace 2h59m '2h…'
 	--replace '(?m)^2027.*' '… auto-prune backup … exited exit 0 held …' --replace 'by ada' "by $(id -un)"
 	--replace '(?m)^\$ cat \S*status/deploy$' "$stuck\\n\\g<0>" --replace '== 3105' "== '\$!'"
 	--replace ' 3105  2100 bash\n 3106  3105' '…\n… …' --replace 'kill 3105 3106' 'kill $! $(cat /proc/$!/task/$!/children)'
@@ -32,7 +32,7 @@ for shell in bash dash 'busybox sh'; do
 	refute "$shell: the check passes without a mount" alert
 	lokt_start
 	refute "$shell: the check passes without a job" alert
-	same "$shell: the commands" 22 "$(PYTHONUTF8=1 python3 "$lib_tree/tests/harness/helpers/transcript.py" chapter.md --shell "$shell" "${rules[@]}")"
+	same "$shell: the commands" 24 "$(PYTHONUTF8=1 python3 "$lib_tree/tests/harness/helpers/transcript.py" chapter.md --shell "$shell" "${rules[@]}")"
 	same "$shell: the pool's job" 1 "$(count '.event == "acquire" and .name == "testdb"')"
 	same "$shell: the holds that were broken" 1 "$(count '.event == "force-break"')"
 
