@@ -229,6 +229,32 @@ static void a_deadlock(void)
 	world_destroy(w);
 }
 
+static bool misleads(const struct world *w, const char *names, bool freeze)
+{
+	return obstacle_misnomer(w->engine, names, freeze, &(struct obstacle){});
+}
+
+static void a_name_that_misleads(void)
+{
+	struct world *w = world_create();
+
+	declares(w, "*", 0666);
+	declares(w, "gpu@slots=4", 0666);
+	declares(w, "gpu.3", 0666);
+	declares(w, "board@slots=named", 0666);
+	declares(w, "board.usb0", 0666);
+	CHECK(misleads(w, "all", true) && !misleads(w, "all", false));
+	CHECK(misleads(w, "a+gpu.0", false) && misleads(w, "gpu.4", true));
+	CHECK(!misleads(w, "gpu.5", true) && !misleads(w, "gpu.3", true) &&
+		!misleads(w, "gpu.x", true));
+	CHECK(misleads(w, "board.usb1", true) && !misleads(w, "board.usb0", true));
+	opens(w, "alice", "gpu.0");
+	CHECK(!misleads(w, "gpu.0", true));
+	closes(w, "alice", "gpu.0");
+	CHECK(!misleads(w, "gpu.0", true)); /* it has a job's record now */
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -241,6 +267,7 @@ int main(void)
 		{"a second lease in a pool under one label", a_label_in_a_pool},
 		{"a limit, of the user or of all", a_limit},
 		{"a limit with room for one lease", a_limit_with_room_for_one},
+		{"a name that misleads", a_name_that_misleads},
 		{"a circle of waiters", a_deadlock},
 	};
 
