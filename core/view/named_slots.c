@@ -98,16 +98,21 @@ void view_slot_names(const struct claim *claim, struct text *text)
 	text_put(text, "}");
 }
 
-static void service_write(enum service service, struct text *text)
+const char *service_word(enum service service)
 {
 	static const char *const words[] = {[SERVICE_FROZEN] = "frozen",
 		[SERVICE_RESTRICTED] = "restricted",
 		[SERVICE_UNDECLARED] = "undeclared"};
 
+	return words[service];
+}
+
+static void service_write(enum service service, struct text *text)
+{
 	if (service == SERVICE_IN)
 		text_put(text, ",\"out\":null");
 	else
-		text_key_string(text, "out", words[service]);
+		text_key_string(text, "out", service_word(service));
 }
 
 /* Writes an element of "slot_states". */

@@ -2,11 +2,11 @@
 #ifndef CORE_VIEW_NAMED_SLOTS_H
 #define CORE_VIEW_NAMED_SLOTS_H
 
+#include "core/state/named.h"
 #include "view.h"
 
-struct claim;
-struct link;
-struct named_slot;
+/* Returns why a slot is out of service, as one word, or NULL if it is in service. */
+const char *service_word(enum service service);
 
 /* Writes the slots that a claim has at one name, or that a waiter names there, as in LOKT_SLOT: "0,1" or "usb0". Returns false
  * if there are none. */

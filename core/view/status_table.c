@@ -29,12 +29,6 @@ static void left_add(uint64_t deadline_ns, uint64_t now_ns, struct text *rows)
 		rows, deadline_ns > now_ns ? (int64_t)((deadline_ns - now_ns) / 1000000) : 0);
 }
 
-/* Adds the cell AGE. The wall clock may have been set back since. */
-static void age_add(const struct view *view, int64_t since_ms, struct text *rows)
-{
-	table_duration(rows, view->now.wall_ms > since_ms ? view->now.wall_ms - since_ms : 0);
-}
-
 /* Another host's process has that host's number before it, so that kill(1) cannot hit a stranger here. */
 static void pid_add(const struct claim *claim, bool local, struct text *rows)
 {
@@ -85,7 +79,7 @@ static void cooldown_add(const struct view *view, const struct lock *lock, struc
 	table_skip(rows, 1);
 	table_u64(rows, cooldown->token);
 	table_skip(rows, 1);
-	age_add(view, cooldown->since_wall_ms, rows);
+	table_since(view, cooldown->since_wall_ms, rows);
 	left_add(cooldown->timer.deadline_ns, view->now.boot_ns, rows);
 	table_end(rows, "");
 }
@@ -112,7 +106,7 @@ static void freeze_add(const struct view *view, const struct freeze *freeze, str
 	freeze_key_write(&freeze->key, key);
 	row_begin(view, key, "frozen", freeze->owner, freeze->uid, freeze->host, rows);
 	table_skip(rows, 3);
-	age_add(view, freeze->began_ms, rows);
+	table_since(view, freeze->began_ms, rows);
 	left_add(freeze->timer.deadline_ns, view->now.boot_ns, rows);
 	table_end(rows, freeze->reason);
 }
@@ -144,12 +138,18 @@ void table_locks(const struct view *view, struct text *rows)
 		freezes_add(view, frozen->freeze, rows);
 }
 
-static void free_add(const char *name, const char *remark, struct text *rows)
+/* A slot that its pool would not choose is free only in name, so the row says why. */
+static void free_add(const struct engine *engine, const char *name, struct text *rows)
 {
+	char pool[NAME_MAX_LEN + 1];
+	const char *out = named_pool_of(engine, name, pool)
+		? service_word(named_service(engine, pool, name))
+		: nullptr;
+
 	table_word(rows, name);
 	table_word(rows, "free");
 	table_skip(rows, 7);
-	table_end(rows, remark);
+	table_end(rows, out ? out : "");
 }
 
 /* Adds the slots of a pool that are frozen or free. A freeze of a prefix gets one row for neighbouring slots. */
@@ -168,9 +168,8 @@ static void slots_add(const struct view *view, const char *pool, bool unsure, st
 			if (!freeze_covers(engine, each, pool) &&
 				!freeze_covers(engine, each, before))
 				freeze_add(view, each, rows);
-		if (!unsure && !(lock && lock->holding) && !freeze_shown(engine, name))
-			free_add(name, slots[i].service == SERVICE_RESTRICTED ? "restricted" : "",
-				rows);
+		if (!unsure && !(lock && lock_in_use(lock)) && !freeze_shown(engine, name))
+			free_add(engine, name, rows);
 	}
 	free(slots);
 }
@@ -206,8 +205,8 @@ void table_name(const struct view *view, const char *name, bool unsure, struct t
 	if (own)
 		freezes_add(view, own->freeze, rows);
 	freezes_add(view, freezes_beside(engine, name, lock), rows);
-	if (rows->len == before && !unsure)
-		free_add(name, "", rows);
 	if (named_is_pool(engine, name))
 		slots_add(view, name, unsure || freeze_shown(engine, name), rows);
+	if (rows->len == before && !unsure)
+		free_add(engine, name, rows);
 }

@@ -29,6 +29,14 @@ void table_duration(struct text *rows, int64_t ms)
 	table_word(rows, word);
 }
 
+void table_since(const struct view *view, int64_t wall_ms, struct text *rows)
+{
+	if (wall_ms)
+		table_duration(rows, view->now.wall_ms > wall_ms ? view->now.wall_ms - wall_ms : 0);
+	else
+		table_skip(rows, 1);
+}
+
 void table_owner(const struct view *view, struct text *rows, const char *label, const char *host)
 {
 	text_word(rows, label);

@@ -15,6 +15,9 @@ void table_word(struct text *rows, const char *word);
 void table_u64(struct text *rows, uint64_t number);
 void table_duration(struct text *rows, int64_t ms);
 
+/* Adds how long ago a moment was, in ms since 1970. That is 0 if the clock was set back since, and nothing for the moment 0. */
+void table_since(const struct view *view, int64_t wall_ms, struct text *rows);
+
 /* Adds the cell LABEL, or in a cluster LABEL@HOST. */
 void table_owner(const struct view *view, struct text *rows, const char *label, const char *host);
 

@@ -158,9 +158,19 @@ static void a_pool_lists_its_other_slots(void)
 	table_name(&view, "b", true, &rows);
 	table_name(&view, "b.2", true, &rows);
 	CHECK(!strstr(string_of(&rows), "free"));
+	CHECK_STRING(rows_of(w, "b.own"), "b.own free - - - - - - - restricted\n");
+	CHECK_STRING(rows_of(w, "b.typo"), "b.typo free - - - - - - - undeclared\n");
+	opens(w, "alice", "other");
+	opens(w, "carol", "b.2+other@frozen=wait");
+	CHECK(!strstr(rows_of(w, "b"), "b.2 free"));
+	declares(w, "c@slots=named", 0666);
+	declares(w, "c.1", 0666);
+	CHECK_STRING(rows_of(w, "c"), "c.1 free - - - - - - - -\n");
+	freezes(w, "root", "c.1", "1s");
+	CHECK_STRING(rows_of(w, "c"), "c.1 frozen root 0 - - - 0ms 1.0s -\n");
 	freezes(w, "root", "b", "2s");
 	CHECK(!strstr(rows_of(w, "b"), "free"));
-	CHECK_STRING(rows_of(w, "b.2"), "b frozen root 0 - - - 0ms 2.0s -\n");
+	CHECK_STRING(rows_of(w, "b.10"), "b frozen root 0 - - - 0ms 2.0s -\n");
 	world_destroy(w);
 }
 

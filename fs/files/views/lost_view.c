@@ -3,7 +3,6 @@
 
 #include "core/base/path.h"
 #include "core/view/table.h"
-#include "fs/files/common/attr.h"
 #include "fs/files/lost/lost_hold.h"
 #include "fs/files/lost/parking.h"
 #include "fs/system/proc/process.h"
@@ -82,7 +81,6 @@ static void lost_list_add(const struct lock_note *note, void *context)
 static void lost_row_add(const struct lock_note *note, void *context)
 {
 	const struct lost_list *list = context;
-	const struct view view = daemon_view(list->daemon);
 	struct text *rows = list->text;
 	char name[NAME_MAX_LEN + 1];
 
@@ -91,12 +89,11 @@ static void lost_row_add(const struct lock_note *note, void *context)
 	lost_name(list->daemon, note, name);
 	table_word(rows, name);
 	table_word(rows, "lost");
-	if (note->uid == UINT32_MAX) {
-		table_skip(rows, 2);
-	} else {
-		table_owner(&view, rows, user_name(note->uid), view.host);
+	table_skip(rows, 1); /* a note has no owner label */
+	if (note->uid != UINT32_MAX)
 		table_u64(rows, note->uid);
-	}
+	else
+		table_skip(rows, 1);
 	if (note->process.pid > 0)
 		table_u64(rows, (uint64_t)note->process.pid);
 	else
