@@ -34,3 +34,6 @@ exec 6<>"$L/db@read=token"
 rm "$L/db@token=$(status db .holder.token)"
 read -r line <&6 2>/dev/null && fail "a lost hold reads as $line"
 check "why says so" grep -q "the hold is lost" "$M/why"
+exec 8<"$M/leases/board@owner=two,read=slot"
+rm "$M/leases/board@owner=two"
+refute "a lease that has ended since the open is read" read -r line <&8
