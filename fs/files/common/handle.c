@@ -60,7 +60,8 @@ static void handle_refuse(struct daemon *daemon, fuse_req_t req, struct handle *
 }
 
 /* Tells the kernel how to use an open file. It reports each close (fact 18) only for files in run/ and files/, and for a hold
- * that takes its opener's exit code. The reads and writes of the former use the page cache only if shared mappings need that, because it keeps refused writes (fact 29). */
+ * that takes its opener's exit code. The reads and writes of the former use the page cache only if shared mappings need that,
+ * because it keeps refused writes (fact 29). */
 static struct libfuse_open open_info(struct daemon *daemon, uint64_t unique, struct handle *handle,
 	const struct carry_file *filled)
 {

@@ -127,8 +127,11 @@ static void hold_renote(struct daemon *daemon, struct hold *hold)
 		return;
 	const struct process_id bound = lost_hold_bound(daemon, file);
 
-	if (bound.pid <= 0)
+	if (bound.pid <= 0) {
+		if (file->takes_exit) /* its opener may exit before the cluster's state is loaded */
+			hold->process = process_revive(hold_noted_opener(daemon, file));
 		return;
+	}
 	if ((hold->process = process_revive(bound)))
 		hold_bind(daemon, hold);
 	else if (errno == ESRCH)
@@ -373,8 +376,9 @@ void hold_flush(struct daemon *daemon, struct handle *handle, int32_t tid)
 	const bool may_take = hold->process && host_holds(&daemon->host, hold->id);
 	const int code = may_take ? process_exit_code(hold->process, tid) : -1;
 
-	/* A close after the opener's success shows that another process was still at work, and that one may have failed. */
-	if (code >= 0)
+	/* Only a loaded engine can rule out an early outcome, so until then only a failure counts. A close after the opener's success
+	 * shows that another process was still at work, and that one may have failed. */
+	if (code > 0 || (code == 0 && engine_holds(daemon->host.engine, hold->id)))
 		outcome_store(hold, OUTCOME_EXIT + (uint32_t)code);
 	else if (handle->file->outcome == OUTCOME_EXIT &&
 		!engine_bound(daemon->host.engine, hold->id))

@@ -119,14 +119,20 @@ bool hold_is_noted(const struct daemon *daemon, const struct carry_file *file)
 	return file->has_notes && note_of(daemon, carry_file_number(&daemon->carry, file));
 }
 
+struct process_id hold_noted_opener(const struct daemon *daemon, const struct carry_file *file)
+{
+	const union carry_entry *entry = note_of(daemon, carry_file_number(&daemon->carry, file));
+
+	return entry ? note_read(entry).process : (struct process_id){0};
+}
+
 struct process_id lost_hold_bound(const struct daemon *daemon, const struct carry_file *file)
 {
-	const uint64_t fh = carry_file_number(&daemon->carry, file);
-	const union carry_entry *entry = note_of(daemon, fh);
 	struct spec spec;
 
-	return entry && spec_of(daemon, fh, &spec) && spec.bind == BIND_PID
-		? note_read(entry).process
+	return spec_of(daemon, carry_file_number(&daemon->carry, file), &spec) &&
+			spec.bind == BIND_PID
+		? hold_noted_opener(daemon, file)
 		: (struct process_id){0};
 }
 
