@@ -174,8 +174,8 @@ static void detail_add(char *out, const struct log_words *entry)
 static const struct spelling {
 	const char *key;
 	size_t offset;
-	const char *
-		text; /* the words before a text, which is cut at `most` bytes and padded to `least` */
+	/* The words before a text, which is cut at `most` bytes and padded to `least`. */
+	const char *text;
 	int most, least;
 	const char *number, *duration; /* the words before such a value */
 	void (*add)(char *out, const struct log_words *entry);

@@ -29,8 +29,8 @@ static constexpr uint64_t WINDOW = 1 << 20;
 /* The start of a line, in the file and in the log. */
 struct recent_mark {
 	uint64_t offset, log;
-	uint32_t
-		seq; /* the low half of the `seq` that comes next unless lines are missing; 0: any */
+	/* The low half of the `seq` that comes next unless lines are missing; 0: any. */
+	uint32_t seq;
 };
 
 struct recent_marks {
@@ -247,12 +247,22 @@ static int recent_restore(struct daemon *daemon, struct recent_file *recent)
 	}
 	if (kept->from_within && recent->at.end.offset != kept->len) {
 		text_finish(&recent->file.text);
-		recent->at.end.offset = kept->len;
-		recent->at.end.seq = 1; /* so `missed` comes next */
+		/* Go on with `missed` and the newest line, since the reader may have had any earlier one. */
+		recent->at.end =
+			(struct recent_mark){kept->len, journal_end(&daemon->host.journal), 1};
 		recent->at.anchor = recent->at.coming = recent->at.end;
 	}
 	recent->file.stale = false;
 	return 0;
+}
+
+/* Gives back the memory that a text no longer needs, if that is most of it. */
+static void text_shrink(struct text *text)
+{
+	char *data = text->room / 4 > text->len ? realloc(text->data, text->len + 1) : nullptr;
+
+	if (data)
+		*text = (struct text){.data = data, .len = text->len, .room = text->len + 1};
 }
 
 /* Drops the text before the offset `to`. */
@@ -268,18 +278,24 @@ static void recent_drop(struct recent_file *recent, uint64_t to)
 	text->len -= MIN(len, text->len);
 }
 
+/* Moves the anchor on, as far as a reader allows that has all text before the offset `read`. */
+static void anchor_follow(struct recent_marks *at, uint64_t read)
+{
+	if (read == at->end.offset)
+		at->coming = at->end;
+	if (read >= at->coming.offset) {
+		at->anchor = at->coming;
+		at->coming = at->end;
+	}
+}
+
 /* Appends the new events for a reader, unless that has too much unread or is at max_views. */
 static void recent_grow(struct daemon *daemon, fuse_req_t req, struct recent_file *recent)
 {
 	struct text *text = &recent->file.text;
 	const uint64_t read = MIN(recent->file.handle.file->expected, recent->at.end.offset);
 
-	if (read == recent->at.end.offset)
-		recent->at.coming = recent->at.end;
-	if (read >= recent->at.coming.offset) {
-		recent->at.anchor = recent->at.coming;
-		recent->at.coming = recent->at.end;
-	}
+	anchor_follow(&recent->at, read);
 	if (read > recent_first(recent) + WINDOW)
 		recent_drop(recent, read);
 	const struct recent_marks before = recent->at;
@@ -304,6 +320,7 @@ static uint64_t recent_measure(struct daemon *daemon, fuse_req_t req, struct han
 
 	if (!recent->file.stale || recent_restore(daemon, recent) == 0) {
 		recent_grow(daemon, req, recent);
+		text_shrink(&recent->file.text); /* max_views counts only its length */
 		recent_save(recent);
 	}
 	return handle->file->len;
@@ -344,6 +361,10 @@ static void recent_read(struct daemon *daemon, struct handle *handle, fuse_req_t
 	const uint64_t at = (uint64_t)offset;
 	const int err = recent->file.stale ? recent_restore(daemon, recent) : 0;
 
+	if (err && at >= handle->file->len) {
+		fuse_reply_buf(req, NULL, 0);
+		return;
+	}
 	if (err || (at > 0 && at < recent_first(recent))) {
 		fuse_reply_err(req, err == ENOMEM ? ENOMEM : ESTALE);
 		return;
@@ -355,6 +376,7 @@ static void recent_read(struct daemon *daemon, struct handle *handle, fuse_req_t
 		recent->at = before;
 		return;
 	}
+	anchor_follow(&recent->at, at);
 	recent_save(recent);
 	handle->file->expected = MIN(at + size, recent->at.end.offset);
 	reply_part(req, &recent->file.text, size, (off_t)(at - recent_first(recent)));

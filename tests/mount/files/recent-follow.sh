@@ -57,3 +57,22 @@ for pid in "${tails[@]}"; do
 done
 exec 3<&-
 lokt_stop
+
+# ---- the log has dropped the lines that a reader's text began with ----
+on_cluster && exit 0
+rm -r "$S" && lokt_forget
+lokt_start audit_max=64K
+grants 1 200
+exec 3<"$M/recent.txt" 4<"$M/recent.txt"
+dd bs=64k status=none <&3 >whole
+dd bs=1M count=1 status=none <&4 >unsure # the server cannot know that its reply has arrived
+grants 201 230
+lokt_die
+stat - <&3 >/dev/null && stat - <&4 >/dev/null
+dd bs=64k status=none <&3 >>whole
+dd bs=64k status=none <&4 >>unsure
+same "the end of a reader that had read all" "$(seq -f n%g 190 230)" "$(awk '$2 == "acquire" { print $3 }' whole | tail -n 41)"
+same "the end of the other" missed "$(awk 'END { print $2 }' unsure)"
+for file in whole unsure; do
+	same "the lines that $file repeats" "" "$(grep acquire $file | sort | uniq -d)"
+done
