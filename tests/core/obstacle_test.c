@@ -7,6 +7,7 @@
 #include "core/state/user.h"
 #include "harness/declared_deed.h"
 #include "harness/deed.h"
+#include "harness/job_deed.h"
 
 #define ALICE 1001 /* the story's numbers for users and their processes */
 #define BOB 1002
@@ -250,8 +251,8 @@ static void a_name_that_misleads(void)
 	CHECK(misleads(w, "board.usb1", true) && !misleads(w, "board.usb0", true));
 	opens(w, "alice", "gpu.0");
 	CHECK(!misleads(w, "gpu.0", true));
-	closes(w, "alice", "gpu.0");
-	CHECK(!misleads(w, "gpu.0", true)); /* it has a job's record now */
+	runs(w, "alice", "gpu.1", SUCCESS);
+	CHECK(!misleads(w, "gpu.1", true));
 	world_destroy(w);
 }
 
