@@ -42,8 +42,8 @@ static int renew_refuse(const struct wish *wish, int err)
 			wish->names, lease_terms_text(wish->ttl_ms, wish->label));
 		code = CODE_NOT_FOUND;
 	} else if (err == ESTALE) {
-		say("this job has lost %s, and somebody has taken it since; stop the job; "
-		    "to see who:\t%s status %s",
+		say("this job has lost %s, which is now leased; stop the job, or if the lease is its own, close the old descriptor; "
+		    "to see whose it is:\t%s status %s",
 			wish->names, advice_lokt(), status->name);
 	} else if (err != EPERM || !rival_say(&wish->mount, status, wish->label)) {
 		say("%s is %s; only its holder, or a command that runs under that hold, can renew it",
