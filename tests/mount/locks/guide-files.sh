@@ -6,14 +6,15 @@
 need python3 ps
 sed -n '/^## With cat and echo alone/,/^## A watched/p' "$lib_tree/tools/docs/README.md" >chapter.md
 mkdir srv
-stuck="\$ ( ./deploy.sh; exit ) 9>$L/deploy &"
-# The reader takes pids and tokens from the table. The rules start the job that is stuck, twice, and look its numbers up.
+stuck="\$ ( sh -c './deploy.sh; exit'; exit ) 9>$L/deploy &"
+# The reader takes pids and tokens from the table. The rules start the job that is stuck, twice, look its numbers up,
+# and check that the kill releases the lock.
 rules=(--skip '^sudo |^loktfs ' --ignore '.*Terminated' --replace /srv/ "$T/srv/" --replace /mnt/lokt "$M"
 	--replace '(?m)^bash: .*' '…busy' --replace '(?m)^(\w+ +(held|ok +no) +)ada +1000 +' "\\1$(id -un)… $UID "
 	--replace '\b(2211 1|3105 5|lease 4) +- +\w[\w.]+' '… - …' --replace '5h2m.*57m' '…' --replace 2h59m '2h…'
 	--replace '(?m)^2027.*' '… auto-prune backup … exited exit 0 held …' --replace 'by ada' "by $(id -un)"
 	--replace '(?m)^\$ cat \S*status/deploy$' "$stuck\\n\\g<0>" --replace '== 3105' "== '\$!'"
-	--replace ' 3105  2100 bash\n 3106  3105' '…\n… …' --replace 'kill 3105 3106' 'kill $! $(cat /proc/$!/task/$!/children)'
+	--replace '(?m)^\$ kill .*' "\\g<0>\\n\$ true >$L/deploy@timeout=1m"
 	--replace '(?m)^\$ (rm \S*token=)5' "$stuck\\n\$ \\1\$(awk 'NR == 2 { print \$6 }' $M/status/deploy)")
 check=$("$MANUAL" block README 'exit bad' | sed "s,/mnt/lokt,$M,") || fail "the guide has no check"
 

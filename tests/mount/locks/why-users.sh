@@ -22,7 +22,7 @@ why "$ada" ""
 why root ""
 
 refute "a freeze by a stranger" as "$bob" sh -c "echo 10m >'$M/freezes/x'"
-why "$bob" "freezes/x: x is held by $ada$host (pid N); only a holder, the mount's owner or an admin may freeze it, and a holder may not change another user's freeze; an admin can allow more with lokt declare or the mount option admins="
+why "$bob" "freezes/x: x is held by $ada$host (pid N); only a holder, the mount's owner or an admin may freeze it, and a holder may not change another user's freeze; an admin can allow more with a file in declared/, lokt declare or the mount option admins="
 refute "a renewal by a stranger" as "$bob" sh -c "echo x >'$M/renew'"
 why "$bob" "renew: x is held by $ada$host (pid N); only the holder and its child processes may renew it"
 
