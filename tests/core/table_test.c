@@ -313,6 +313,21 @@ static void a_holder_reads_words(void)
 	world_destroy(w);
 }
 
+static void a_lease_past_its_end_has_no_words(void)
+{
+	struct world *w = world_create();
+	const uint64_t id = takes(w, "alice", "db", "1s");
+	struct view view = world_view(w, w->engine);
+	struct text line = {};
+
+	view_words(&view, id, &(struct spec){.read_token = true}, &line);
+	CHECK_STRING(string_of(&line), "1\n");
+	view.now.boot_ns += 1000000000;
+	view_words(&view, id, &(struct spec){.read_token = true}, &line);
+	CHECK_STRING(string_of(&line), "");
+	world_destroy(w);
+}
+
 int main(void)
 {
 	static const struct check_case cases[] = {
@@ -326,6 +341,7 @@ int main(void)
 		{"a refused watch is trouble", a_refused_watch_is_trouble},
 		{"an ending has words", an_ending_has_words},
 		{"a holder reads words", a_holder_reads_words},
+		{"a lease past its end has no words", a_lease_past_its_end_has_no_words},
 	};
 
 	return CHECK_RUN(cases);
