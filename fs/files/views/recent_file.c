@@ -247,7 +247,7 @@ static int recent_restore(struct daemon *daemon, struct recent_file *recent)
 	}
 	if (kept->from_within && recent->at.end.offset != kept->len) {
 		text_finish(&recent->file.text);
-		/* Go on with `missed` and the newest line, since the reader may have had any earlier one. */
+		/* Go on with `missed` at the log's end, since the reader may have had any earlier line. */
 		recent->at.end =
 			(struct recent_mark){kept->len, journal_end(&daemon->host.journal), 1};
 		recent->at.anchor = recent->at.coming = recent->at.end;
@@ -376,7 +376,8 @@ static void recent_read(struct daemon *daemon, struct handle *handle, fuse_req_t
 		recent->at = before;
 		return;
 	}
-	anchor_follow(&recent->at, at);
+	if (at <= recent->at.end.offset)
+		anchor_follow(&recent->at, at);
 	recent_save(recent);
 	handle->file->expected = MIN(at + size, recent->at.end.offset);
 	reply_part(req, &recent->file.text, size, (off_t)(at - recent_first(recent)));

@@ -18,8 +18,8 @@ import planting
 FAULTS = {
     "note-before-sync": ("journal.c", "if (err == 0 && sync && (err = disk_sync(",
                          "if (ON && err == 0 && sync) { journal_note_safe(journal); } @"),
-    "anchor-passes-reader": ("recent_file.c", "if (read == recent->at.end.offset)", "if (ON || read == recent->at.end.offset)",
-                             "recent_file.c", "if (read >= recent->at.coming.offset)", "if (ON || read >= recent->at.coming.offset)"),
+    "anchor-passes-reader": ("recent_file.c", "if (read == at->end.offset)", "if (ON || read == at->end.offset)",
+                             "recent_file.c", "if (read >= at->coming.offset)", "if (ON || read >= at->coming.offset)"),
     "refused-text-skipped": ("recent_file.c", "text->failed = false; recent->at = before;",
                              "{ const struct recent_mark end = recent->at.end; @ if (ON) { recent->at.end.log = end.log; recent->at.end.seq = end.seq; } }"),
     "visitor-counted": ("jobs.c", "names_have(record->no_run_of, name)", "(@ && !ON)"),
