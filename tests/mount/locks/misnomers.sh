@@ -30,7 +30,7 @@ misleads freezes/all@label=x 'write @all instead'
 misleads freezes/gpu.0 'write gpu instead'
 misleads freezes/gpu.4@label=x 'write gpu instead'
 misleads freezes/card.b 'write card.b* instead'
-misleads leases/gpu.1@owner=ada 'ask for gpu with slots=4'
+misleads leases/gpu.1@owner=ada 'write gpu@slots=4, or give lokt the name gpu'
 misleads leases/db+gpu.1@timeout=1s 'gpu.1 is a separate lock'
 refute "touch" touch "$M/freezes/gpu.0"
 code 1 freeze all 2h --label x --reason 'a b'
@@ -40,7 +40,7 @@ told 'write gpu instead'
 code 1 freeze card.b 1h
 told 'card.b is not a declared slot of the pool card; to list the slots'
 code 1 lock gpu.0 1h
-told 'ask for gpu with slots=4'
+told 'write gpu@slots=4, or give lokt the name gpu'
 same "what is left" "" "$(ls "$M/freezes")$(ls "$M/leases")"
 
 # The advice, and the names that mislead nobody.
