@@ -170,8 +170,14 @@ bool text_file_renew(struct daemon *daemon, fuse_req_t req, struct text_file *fi
 	return true;
 }
 
-void text_file_close(struct daemon *daemon, struct text_file *file)
+size_t text_file_len(const struct handle *handle)
 {
+	return container_of(handle, const struct text_file, handle)->text.len;
+}
+
+void text_file_release(struct daemon *daemon, struct handle *handle)
+{
+	struct text_file *file = container_of(handle, struct text_file, handle);
 	struct event event = {.kind = EVENT_DISMISS,
 		.limit = LIMIT_VIEWS,
 		.amount = file->charged,
@@ -180,6 +186,7 @@ void text_file_close(struct daemon *daemon, struct text_file *file)
 	if (!daemon->stopping)
 		host_step(&daemon->host, &event);
 	text_finish(&file->text);
+	free(file);
 }
 
 void reply_part(fuse_req_t req, const struct text *text, size_t size, off_t offset)

@@ -43,8 +43,10 @@ void text_file_resume(struct daemon *daemon, struct text_file *file, const struc
 /* Charges the opener for the present text in place of the earlier one. Returns OK, ERR_LIMIT or ERR_NO_MEMORY. */
 enum err text_file_charge(struct daemon *daemon, fuse_req_t req, struct text_file *file);
 
-/* Gives back what the opener was charged. The file is then free()d. */
-void text_file_close(struct daemon *daemon, struct text_file *file);
+/* These are handle_type::text_len and handle_type::release. The latter gives back what the opener was charged, and frees the file,
+ * which must begin its allocation. */
+size_t text_file_len(const struct handle *handle);
+void text_file_release(struct daemon *daemon, struct handle *handle);
 
 /* Replies with the part of `text` that a read asks for. */
 void reply_part(fuse_req_t req, const struct text *text, size_t size, off_t offset);

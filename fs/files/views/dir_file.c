@@ -17,15 +17,7 @@ static struct text_file *dir_of(struct handle *handle)
 	return container_of(handle, struct text_file, handle);
 }
 
-static void dir_release(struct daemon *daemon, struct handle *handle)
-{
-	struct text_file *dir = dir_of(handle);
-
-	text_file_close(daemon, dir);
-	free(dir);
-}
-
-static const struct handle_type dir_type = {.release = dir_release};
+static const struct handle_type dir_type = {.release = text_file_release};
 
 bool dir_is(const struct handle *handle)
 {

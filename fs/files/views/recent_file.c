@@ -383,19 +383,8 @@ static void recent_read(struct daemon *daemon, struct handle *handle, fuse_req_t
 	reply_part(req, &recent->file.text, size, (off_t)(at - recent_first(recent)));
 }
 
-static void recent_release(struct daemon *daemon, struct handle *handle)
-{
-	text_file_close(daemon, &recent_of(handle)->file);
-	free(recent_of(handle));
-}
-
-static size_t recent_len(const struct handle *handle)
-{
-	return container_of(handle, const struct text_file, handle)->text.len;
-}
-
 static const struct handle_type recent_type = {
-	.read = recent_read, .release = recent_release, .text_len = recent_len};
+	.read = recent_read, .release = text_file_release, .text_len = text_file_len};
 
 void recent_open(struct daemon *daemon, fuse_req_t req, uint64_t number, uint64_t unique)
 {
