@@ -119,7 +119,8 @@ for name in a "$n128"; do
 	check "freezes/$name" rm "$M/freezes/$name"
 done
 refute "a status of nothing" cat "$M/status/.json"
-refute "a status that is not JSON" cat "$M/status/a"
+check "the table of a name" grep -qE '^a +free ' "$M/status/a"
+refute "the table of a long name" cat "$M/status/n$n128.txt"
 refute "a status of a long name" cat "$M/status/n$n128.json"
 
 # None of the bad ones left a trace.
