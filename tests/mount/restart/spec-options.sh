@@ -118,6 +118,15 @@ after_overdue() {
 	same "$way: the watches" "93600000 93600000" "$(jq -r '.jobs[].watch.overdue_ms' "$M/jobs/overdue"{,.open} | paste -sd' ')"
 }
 
+before_overdue-after() { lease spelt@overdue-after=26h; }
+after_overdue-after() { same "$way: the watch of spelt" 93600000 "$(jq '.jobs[0].watch.overdue_ms' "$M/jobs/spelt")"; }
+
+before_read() {
+	lease read@slots=3,owner=first
+	lease read@slots=3,owner=second,read=slot
+}
+after_read() { same "$way: the slot that is read" 1 "$(<"$M/leases/read@owner=second,read=slot")"; }
+
 # The opener's child keeps the descriptor, so only bind=pid ends the hold with the opener.
 before_bind() {
 	bash -c 'exec 9<>"$1" && { sleep 900 & echo $! >"$2"; wait; }' bash "$L/bind@bind=pid" "$T/child.$way" &
@@ -238,7 +247,7 @@ before_signal() { outcome_give signal; }
 after_signal() { outcome_check signal; }
 
 # ---- the product has exactly these options ----
-options=$(sed -nE '/ spec_options\[.*= \{$/,/^\};/s/^\t\{"([a-z_]+)",.*/\1/p' "$lib_tree/core/base/spec.c" | sort)
+options=$(sed -nE '/ spec_options\[.*= \{$/,/^\};/s/^\t\{"([a-z_-]+)",.*/\1/p' "$lib_tree/core/base/spec.c" | sort)
 same "the number of rows found in spec_options" "$(sed -n 's/^#define OPTIONS //p' "$lib_tree/core/base/option.h")" \
 	"$(wc -l <<<"$options")"
 for step in before after; do
