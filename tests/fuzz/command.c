@@ -140,7 +140,22 @@ static void duration_check(const char *data, size_t size)
 	CHECK(ms == plain || ms == 0);
 }
 
-/* What the daemon has to say of a freeze: the longest TTL, then blanks and a reason. */
+/* Returns true if a duration longer than `least` begins the text, and a mark follows its unit. */
+static bool has_marked_duration(const char *text, size_t least)
+{
+	char start[256];
+	uint64_t ms;
+
+	for (size_t end = least + 1; end < strlen(text); end++) {
+		snprintf(start, end + 1, "%s", text);
+		if (isalpha((unsigned char)text[end - 1]) && ispunct((unsigned char)text[end]) &&
+			plain_duration(start, &ms))
+			return true;
+	}
+	return false;
+}
+
+/* What the daemon has to say of the line of a freeze or a lease: the longest TTL, then blanks and a reason. */
 static int freeze_expected(const char *text, size_t len)
 {
 	char ttl[256], copy[256];
@@ -152,6 +167,8 @@ static int freeze_expected(const char *text, size_t len)
 		snprintf(ttl, end + 1, "%s", text);
 		if (strcmp(ttl, "default") != 0 && !(plain_duration(ttl, &ms) && ms > 0))
 			continue;
+		if (has_marked_duration(text, end))
+			return EINVAL;
 		text += end + strspn(text + end, " \t\r\n");
 		for (len = strlen(text); len && strchr(" \t\r\n", text[len - 1]);)
 			len--;
@@ -261,13 +278,15 @@ static int expected(enum file file, const char *data, size_t size, uint64_t *ttl
 	} else if (len == 0) {
 		return 0;
 	}
-	if (file == FILE_FREEZE)
+	if (file == FILE_LEASE && memchr(text, '\n', len))
+		return EINVAL;
+	if (file == FILE_FREEZE || file == FILE_LEASE)
 		return freeze_expected(text, len);
 	if (strlen(text) != len)
 		return EINVAL;
-	if ((file == FILE_LOCK || file == FILE_RENEW) && *rest == '\0')
+	if (*rest == '\0')
 		return 0;
-	if ((file == FILE_LOCK || file == FILE_RENEW) && *rest++ != ' ')
+	if (*rest++ != ' ')
 		return EINVAL;
 	return plain_duration(rest, ttl_ms) && *ttl_ms > 0 ? 0 : EINVAL;
 }
