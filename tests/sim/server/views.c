@@ -182,6 +182,13 @@ static bool may_be_stale(const struct file *file)
 	return world->crashes > 0 && history_is_short();
 }
 
+/* A read at offset 0 begins a text again that is gone, and like an open it may then meet max_views. */
+static bool may_be_refused(const struct thread *thread)
+{
+	return thread->op == OP_READ && thread->file->offset == 0 && is_recent(thread->file) &&
+		may_be_stale(thread->file) && *views_options();
+}
+
 bool views_answered(struct thread *thread, int err, const char *data, size_t len)
 {
 	struct file *file = thread->file;
@@ -192,7 +199,7 @@ bool views_answered(struct thread *thread, int err, const char *data, size_t len
 		recent_measured(file, data);
 	else if (err == 0)
 		view_read(file, data, len);
-	else if (err == ESTALE && may_be_stale(file))
+	else if ((err == ESTALE && may_be_stale(file)) || (err == ENOLCK && may_be_refused(thread)))
 		file->told = true;
 	else if (err != EINTR && err != ECONNABORTED)
 		fail("a reader of %s is told '%s'", file->text, strerror(err));
