@@ -93,7 +93,7 @@ static void reason_add(char *out, const struct log_words *entry)
 		out_add(out, "%.64s", terms ? terms : entry->reason.text);
 }
 
-/* A signal is the outcome of a job, or it has killed the holder or the server. */
+/* Adds `signal N` if the signal is the outcome that a job has reported, and `by signal N` if it has killed the holder or the server. */
 static void signal_add(char *out, const struct log_words *entry)
 {
 	const bool outcome = is(entry->event, "release") || is(entry->event, "outcome") ||
@@ -102,7 +102,7 @@ static void signal_add(char *out, const struct log_words *entry)
 	number_add(out, outcome ? "signal" : "by signal", entry->signal);
 }
 
-/* Adds the words of a grant that was no run, and of an acknowledged or forgotten job. */
+/* Says that a grant was given back unused, or whose job was acknowledged or forgotten. */
 static void job_add(char *out, const struct log_words *entry)
 {
 	const struct log_value user = entry->job_uid.number >= 0 ? entry->job_uid : entry->uid;
@@ -170,7 +170,8 @@ static void detail_add(char *out, const struct log_words *entry)
 
 #define KEY(name) .key = #name, .offset = offsetof(struct log_words, name)
 
-/* The members in the order of their words. One that has only a key is shown by the function of another, or not at all. */
+/* How each member of a log entry is printed, in the order of the output. A row with only a key prints nothing itself, though the
+ * `add` function of another row may use its value. */
 static const struct spelling {
 	const char *key;
 	size_t offset;
@@ -268,7 +269,7 @@ struct log_value *log_words_member(struct log_words *entry, const char *key)
 	return NULL;
 }
 
-/* Reads an array of names, and joins them by '+' at `to`, where the array begins. */
+/* Reads a JSON array of names, and stores them at `to`, joined by '+'. `to` may be the array's own place in the line. */
 static void names_read(struct scan *scan, char *to)
 {
 	scan_expect(scan, '[');
@@ -281,7 +282,8 @@ static void names_read(struct scan *scan, char *to)
 	*to = '\0';
 }
 
-/* Reads a member's value, which begins at `at`. A text is stored there too, since it is shorter than its JSON. */
+/* Parses the JSON value at `at` into `value`. A string is decoded in place, over its own JSON, which is never shorter. So parsing
+ * allocates nothing. */
 static void value_read(
 	struct scan *scan, struct log_words *entry, struct log_value *value, char *at)
 {

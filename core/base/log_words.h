@@ -9,7 +9,8 @@
 #define ENTRY_TEXT 1536 /* the buffer size for log_words_spell() */
 #define RANGE_TEXT 64   /* and for byte_range_spell() */
 
-/* A member that is missing has the text "" and the number -1. A caller may give a user's number a text, which is then shown. */
+/* The value of one member of a log entry. A missing member has the text "" and the number -1. For a uid, the caller may put the user's
+ * name into `text`, which is then printed instead of the number. */
 struct log_value {
 	const char *text; /* not owned */
 	int64_t number;

@@ -170,7 +170,7 @@ void text_key_time(struct text *text, const char *key, int64_t wall_ms)
 	text_time(text, wall_ms);
 }
 
-/* Returns true for the spaces that letter_is_safe() accepts. JavaScript also splits at U+FEFF. */
+/* Returns true for a space of Unicode outside ASCII, at which a script might split a line. JavaScript counts U+FEFF as one. */
 static bool is_wide_space(int32_t code)
 {
 	return code == 0xa0 || code == 0x1680 || (code >= 0x2000 && code <= 0x200a) ||

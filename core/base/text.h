@@ -44,7 +44,8 @@ void text_string(struct text *text, const char *string);
  * '?'. See letter_is_safe(). */
 void text_plain(struct text *text, const char *data, size_t len);
 
-/* Does the same for a field that scripts split at blanks. Each space of Unicode becomes '?' too, and an empty string becomes "-". */
+/* Appends a string as one field of a line that scripts split at blanks. It replaces what text_plain() does, and each space too, by
+ * '?'. An empty string becomes "-". */
 void text_word(struct text *text, const char *string);
 
 /* A moment as RFC 3339 in UTC with milliseconds, in quotes. `wall_ms` is since 1970. */

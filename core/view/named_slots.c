@@ -78,7 +78,7 @@ void view_words(const struct view *view, uint64_t id, const struct spec *spec, s
 
 	if (!claim || claim->state != CLAIM_HELD)
 		return;
-	/* A host that is cut off from its cluster never learns of the expiry. */
+	/* Check the deadline too, because a host that is cut off from its cluster still has an expired lease as held. */
 	if (claim->kind == HOLD_LEASE && claim->timer.deadline_ns <= claim_clock(claim, &view->now))
 		return;
 	if (spec->read_slot)

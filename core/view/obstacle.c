@@ -115,7 +115,8 @@ bool obstacle_slots(const struct engine *engine, const struct spec *spec, struct
 	return false;
 }
 
-/* Returns true if the mount has seen that somebody means this very name. */
+/* Returns true if a lock of exactly this name is in use, has a job's record, or has a declaration other than `*`. The name is then no
+ * mistake, however it looks. */
 static bool name_is_known(const struct engine *engine, const char *name)
 {
 	struct declaration own;

@@ -18,7 +18,8 @@ enum obstacle_kind {
 	OBSTACLE_DECLARED,
 	OBSTACLE_LIMIT,
 	OBSTACLE_TAKE, /* the request has `take` without `slots`, and no name has named slots */
-	/* obstacle::name seems to mean more than it does. obstacle::count is the size of its pool, if that has numbers. */
+	/* A freeze or a lease of obstacle::name would keep no job out, as with `all` for `@all`, or `gpu.0` for a numbered slot. For
+	 * the latter, obstacle::count is the number of the pool's slots. */
 	OBSTACLE_MISNOMER,
 	/* The others are about pools with named slots. obstacle::name is the pool, unless said otherwise. */
 	OBSTACLE_POOL,    /* the request has an option that such a pool refuses */

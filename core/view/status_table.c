@@ -29,7 +29,7 @@ static void left_add(uint64_t deadline_ns, uint64_t now_ns, struct text *rows)
 		rows, deadline_ns > now_ns ? (int64_t)((deadline_ns - now_ns) / 1000000) : 0);
 }
 
-/* Another host's process has that host's number before it, so that kill(1) cannot hit a stranger here. */
+/* Adds the cell PID. A process of another host is written as HOST_ID:PID, so that nobody kills a local process with the same pid. */
 static void pid_add(const struct claim *claim, bool local, struct text *rows)
 {
 	if (claim->kind == HOLD_LEASE && claim->state == CLAIM_HELD) {
@@ -122,7 +122,8 @@ void table_locks(const struct view *view, struct text *rows)
 	const struct lock *frozen = nullptr;
 
 	freezes_add(view, view->engine->wide, rows);
-	/* A path has one lock for its freezes, and after it one for each file. So the freezes wait for the next name. */
+	/* Several locks can have one path as their name: first the one with the freezes, and then one for each locked file. A name's
+	 * freezes must follow its holders, so add them only when the name changes. */
 	for (struct tree_node *n = tree_first(&view->engine->locks); n; n = tree_next(n)) {
 		const struct lock *lock = container_of(n, struct lock, by_name);
 
@@ -138,7 +139,7 @@ void table_locks(const struct view *view, struct text *rows)
 		freezes_add(view, frozen->freeze, rows);
 }
 
-/* A slot that its pool would not choose is free only in name, so the row says why. */
+/* Adds the row `free`. If the name is a slot that its pool would not choose, REASON says why. */
 static void free_add(const struct engine *engine, const char *name, struct text *rows)
 {
 	char pool[NAME_MAX_LEN + 1];
@@ -152,7 +153,7 @@ static void free_add(const struct engine *engine, const char *name, struct text 
 	table_end(rows, out ? out : "");
 }
 
-/* Adds the slots of a pool that are frozen or free. A freeze of a prefix gets one row for neighbouring slots. */
+/* Adds a row for each slot of a pool that is frozen or free. If a prefix freezes several slots in a row, that freeze is added once. */
 static void slots_add(const struct view *view, const char *pool, bool unsure, struct text *rows)
 {
 	const struct engine *engine = view->engine;

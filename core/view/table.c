@@ -72,7 +72,7 @@ static size_t cell_pass(const char **at)
 	return width;
 }
 
-/* Returns the start of the row after the one that `at` is in. */
+/* Skips the rest of the current row, and returns a pointer to the first byte after its newline. */
 static const char *row_pass(const char *at)
 {
 	while (*at++ != '\n')

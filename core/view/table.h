@@ -15,7 +15,8 @@ void table_word(struct text *rows, const char *word);
 void table_u64(struct text *rows, uint64_t number);
 void table_duration(struct text *rows, int64_t ms);
 
-/* Adds how long ago a moment was, in ms since 1970. That is 0 if the clock was set back since, and nothing for the moment 0. */
+/* Adds the time that has passed since `wall_ms`, which is in ms since 1970. Adds "-" if `wall_ms` is 0, which means never, and 0ms if
+ * it is in the future. */
 void table_since(const struct view *view, int64_t wall_ms, struct text *rows);
 
 /* Adds the cell LABEL, or in a cluster LABEL@HOST. */
@@ -33,7 +34,8 @@ void table_align(struct text *rows, struct text *text);
 /* Adds the engine's rows of status.txt. */
 void table_locks(const struct view *view, struct text *rows);
 
-/* Adds the engine's rows of status/NAME. `unsure` says that the host has a reason of its own not to call anything free. */
+/* Adds the engine's rows of status/NAME. With `unsure` it adds no row `free`. Pass that if the mount is down or has a lost lock of
+ * this name, which the engine does not know. */
 void table_name(const struct view *view, const char *name, bool unsure, struct text *rows);
 
 /* Adds the rows of jobs.txt. */

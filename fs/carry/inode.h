@@ -117,7 +117,8 @@ static inline bool inode_lists_state(uint64_t number)
 	return number == INODE_LEASES || number == INODE_FREEZES || number == INODE_JOBS;
 }
 
-/* Returns true for the root's files whose text is not made for a mere stat(2), since that would double the cost of `ls -l`. */
+/* Returns true for status.txt, jobs.txt and recent.txt. stat(2) does not compute their sizes, because making their texts would double
+ * the cost of `ls -l`. */
 static inline bool inode_is_unmeasured(uint64_t number)
 {
 	return number == INODE_STATUS_TXT || number == INODE_JOBS_TXT || number == INODE_RECENT_TXT;

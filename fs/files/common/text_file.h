@@ -36,7 +36,7 @@ bool text_file_renew(struct daemon *daemon, fuse_req_t req, struct text_file *fi
 void text_file_revive(
 	struct daemon *daemon, const struct handle_type *type, struct carry_file *kept);
 
-/* Does the same in a zeroed `file` of the caller's, and charges the opener for `len` bytes. */
+/* Does what text_file_revive() does, but fills in the caller's zeroed `file`, and counts `len` bytes towards the opener's max_views. */
 void text_file_resume(struct daemon *daemon, struct text_file *file, const struct handle_type *type,
 	struct carry_file *kept, uint64_t len);
 

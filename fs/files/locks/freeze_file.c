@@ -80,7 +80,7 @@ void freeze_open(
 		fuse_reply_err(req, ENOMEM);
 }
 
-/* Returns true if there is no such freeze yet, and its name does not mean what it seems to. */
+/* Returns true if creating freezes/`file` would begin a freeze that misses its target, such as `all`. See obstacle_misnomer(). */
 static bool freeze_misleads(const struct daemon *daemon, const char *file)
 {
 	const struct engine *engine = daemon->host.engine;

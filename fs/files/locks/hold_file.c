@@ -345,7 +345,7 @@ static void outcome_store(struct hold *hold, uint32_t outcome)
 		hold->more->outcome = outcome;
 }
 
-/* Replaces the opener's exit code by `outcome`, for good. */
+/* Stores `outcome`, and stops the hold from taking its opener's exit code from now on. */
 static void exit_override(struct hold *hold, uint32_t outcome)
 {
 	outcome_store(hold, outcome);

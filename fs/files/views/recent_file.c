@@ -23,13 +23,14 @@
 #include "fs/files/common/text_file.h"
 #include "fs/system/restart.h"
 
-/* The most bytes of the log that an open or an fstat adds. It also limits the text that is unread, and that is kept after its read. */
+/* An open or an fstat adds the events of at most this many bytes of the log. A file also stops growing while this much of its text is
+ * unread, and drops the text that was read once there is this much of it. */
 static constexpr uint64_t WINDOW = 1 << 20;
 
 /* The start of a line, in the file and in the log. */
 struct recent_mark {
 	uint64_t offset, log;
-	/* The low half of the `seq` that comes next unless lines are missing; 0: any. */
+	/* The low 32 bits of the `seq` that the next log line should have. Another value there means a gap. 0 accepts any. */
 	uint32_t seq;
 };
 
@@ -66,7 +67,8 @@ static void field_add(struct text *text, const char *word, size_t width)
 	text_add(text, "                ", 1 + width - MIN(text->len - start, width));
 }
 
-/* Appends the line of an entry, and takes the first four fields out of that. */
+/* Appends the line for a log entry. It clears the entry's name and owner after printing them, so that log_words_spell() does not
+ * repeat them. */
 static void line_add(struct text *text, struct log_words *entry)
 {
 	struct log_value *name = *entry->names.text ? &entry->names : &entry->name;
@@ -96,7 +98,8 @@ static void missed_add(struct text *text, const char *ts)
 	line_add(text, &entry);
 }
 
-/* Appends a line of the log. A damaged or partial one is skipped, so that the next one follows a gap. */
+/* Parses one line of the log and appends its words, after `missed` if lines before it are missing. It skips a damaged or partial line,
+ * which the next one then reports as missing. */
 static void entry_add(struct recent_file *recent, char *line, size_t len)
 {
 	struct text *text = &recent->file.text;
@@ -278,7 +281,8 @@ static void recent_drop(struct recent_file *recent, uint64_t to)
 	text->len -= MIN(len, text->len);
 }
 
-/* Moves the anchor on, as far as a reader allows that has all text before the offset `read`. */
+/* Advances the anchor once the reader has read everything before the offset `read`. The anchor never passes unread text, because the
+ * next server can make the text again only from the anchor on. */
 static void anchor_follow(struct recent_marks *at, uint64_t read)
 {
 	if (read == at->end.offset)

@@ -29,7 +29,7 @@
 
 #define PAUSE_MAX_MS 500 /* between two looks of lokt wait */
 
-/* Does the work of held_ask() for a prefix or FREEZE_ALL. */
+/* Finds out whether any lock that a prefix or `@all` covers has a holder. Returns CODE_OK, or the exit code after a message. */
 static int wide_ask(const struct target *target, bool *held)
 {
 	struct mount_view *all = mount_status(&target->mount);

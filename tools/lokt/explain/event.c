@@ -35,7 +35,7 @@ bool event_ends(const char *kind)
 		strcmp(kind, "auto-prune") == 0 || strcmp(kind, "force-break") == 0;
 }
 
-/* Gives a user's number the user's name. */
+/* Looks up the name of the uid in a log entry's member, and stores it as that member's text. */
 static void user_name(struct log_value *uid)
 {
 	char user[USER_TEXT];

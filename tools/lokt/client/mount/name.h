@@ -11,7 +11,7 @@
 /* Returns true if `text` is a valid name. Otherwise prints the rule. */
 bool name_accept(const char *text);
 
-/* Does the same for a name, `PREFIX*` or FREEZE_ALL. */
+/* Returns true if `text` is a valid name, a prefix such as `prod-*`, or `@all`. Otherwise prints what is wrong with it. */
 bool name_accept_wide(const char *text);
 
 /* Does the same for one name, or several joined by '+'. */
